@@ -36,7 +36,8 @@ public class AdminApplication {
         SpringApplication application = new SpringApplication(AdminApplication.class);
         application.setDefaultProperties(properties);
         if (properties.containsKey("server.ssl.bundle")) {
-            application.addInitializers(context -> context.addProtocolResolver(AdminProperties.key(environment)));
+            application.addInitializers(
+                    context -> context.addProtocolResolver(AdminProperties.privateKey(environment)));
         }
         application.run(arguments);
     }

@@ -18,11 +18,11 @@ import java.util.stream.Collectors;
 final class AdminProperties {
     private static final String NODES = "LEVERET_NODES";
     private static final String PORT = "LEVERET_ADMIN_PORT";
-    private static final String VERIFY = "LEVERET_ADMIN_TLS_VERIFY_PEER";
-    private static final String VERSIONS = "LEVERET_ADMIN_TLS_VERSIONS";
-    private static final String PREFIX = "LEVERET_ADMIN_PATH_PREFIX";
+    private static final String TLS_VERIFY_PEER = "LEVERET_ADMIN_TLS_VERIFY_PEER";
+    private static final String TLS_VERSIONS = "LEVERET_ADMIN_TLS_VERSIONS";
+    private static final String PATH_PREFIX = "LEVERET_ADMIN_PATH_PREFIX";
     private static final String PROXIES = "LEVERET_ADMIN_TRUSTED_PROXIES";
-    private static final String BUNDLE = "spring.ssl.bundle.pem.admin.";
+    private static final String BUNDLE_PREFIX = "spring.ssl.bundle.pem.admin.";
 
     private AdminProperties() {}
 
@@ -41,19 +41,21 @@ final class AdminProperties {
                     environment.getOrDefault("LEVERET_NODE_NAME", "").strip(),
                     properties);
         }
-        String own = environment.getOrDefault("LEVERET_CLUSTER_INTERFACE", "");
-        if (!own.isBlank()) {
+        String clusterInterface = environment.getOrDefault("LEVERET_CLUSTER_INTERFACE", "");
+        if (!clusterInterface.isBlank()) {
             properties.putIfAbsent(
-                    NODES, (own.matches("[^\\[]*:.*") ? "[" + own + "]" : own) + ":" + MemberAddress.CONTROL_PORT);
+                    NODES,
+                    (clusterInterface.matches("[^\\[]*:.*") ? "[" + clusterInterface + "]" : clusterInterface) + ":"
+                            + MemberAddress.CONTROL_PORT);
         }
         String address = environment.getOrDefault("LEVERET_ADMIN_BIND", "");
         if (!address.isBlank()) {
             properties.put("server.address", address);
         }
-        String prefix = environment.getOrDefault(PREFIX, "").strip().replaceAll("^/|/$", "");
+        String prefix = environment.getOrDefault(PATH_PREFIX, "").strip().replaceAll("^/|/$", "");
         if (!prefix.isEmpty()) {
-            if (!PathPrefix.VALID.matcher("/" + prefix).matches()) {
-                throw new InvalidSettingsException(List.of(PREFIX + " (management.path_prefix): '" + prefix
+            if (!PathPrefix.VALID_PREFIX.matcher("/" + prefix).matches()) {
+                throw new InvalidSettingsException(List.of(PATH_PREFIX + " (management.path_prefix): '" + prefix
                         + "' is not a path such as /mq, with up to 8 parts of letters, digits and ._~-"));
             }
             properties.put("server.servlet.context-path", "/" + prefix);
@@ -65,34 +67,36 @@ final class AdminProperties {
         String certificate = environment.getOrDefault("LEVERET_ADMIN_TLS_CERTIFICATE", "");
         if (!certificate.isBlank()) {
             properties.put("server.ssl.bundle", "admin");
-            properties.put(BUNDLE + "reload-on-update", true);
-            properties.put(BUNDLE + "keystore.certificate", certificate);
-            properties.put(BUNDLE + "keystore.private-key", key(environment).location());
-            String versions = environment.getOrDefault(VERSIONS, "").strip();
+            properties.put(BUNDLE_PREFIX + "reload-on-update", true);
+            properties.put(BUNDLE_PREFIX + "keystore.certificate", certificate);
+            properties.put(
+                    BUNDLE_PREFIX + "keystore.private-key",
+                    privateKey(environment).location());
+            String versions = environment.getOrDefault(TLS_VERSIONS, "").strip();
             if (!versions.isEmpty()) {
-                properties.put(BUNDLE + "options.enabled-protocols", versions(versions));
+                properties.put(BUNDLE_PREFIX + "options.enabled-protocols", parseTlsVersions(versions));
             }
-            verifyClients(environment, properties);
+            configureClientAuth(environment, properties);
         }
         return properties;
     }
 
     /** An admin with the settings of a node asks that node first, and answers health checks only for it. */
-    private static void useMembers(List<MemberAddress> members, String ownNode, Map<String, Object> properties) {
-        Predicate<MemberAddress> isOwn = each -> each.name().value().equals(ownNode);
+    private static void useMembers(List<MemberAddress> members, String localNode, Map<String, Object> properties) {
+        Predicate<MemberAddress> isLocal = address -> address.name().value().equals(localNode);
         properties.put(
                 NODES,
                 members.stream()
-                        .sorted(Comparator.comparing(each -> !isOwn.test(each)))
+                        .sorted(Comparator.comparing(address -> !isLocal.test(address)))
                         .map(MemberAddress::control)
                         .collect(Collectors.joining(",")));
-        if (members.stream().anyMatch(isOwn)) {
-            properties.put("leveret.own-node", ownNode);
+        if (members.stream().anyMatch(isLocal)) {
+            properties.put("leveret.own-node", localNode);
         }
     }
 
     /** The private key for HTTPS. The context needs it as a resolver. */
-    static PemKey key(Map<String, String> environment) {
+    static PemKey privateKey(Map<String, String> environment) {
         return new PemKey(
                 environment.getOrDefault("LEVERET_ADMIN_TLS_KEY", ""), environment.get("LEVERET_ADMIN_TLS_PASSWORD"));
     }
@@ -116,25 +120,25 @@ final class AdminProperties {
         }
     }
 
-    private static String versions(String list) {
+    private static String parseTlsVersions(String list) {
         if (!list.matches("(?i)tlsv1\\.[23](, *tlsv1\\.[23])*")) {
             throw new InvalidSettingsException(
-                    List.of(VERSIONS + ": " + Values.invalid("TLS versions", list, "TLSv1.3, TLSv1.2 or both")));
+                    List.of(TLS_VERSIONS + ": " + Values.invalid("TLS versions", list, "TLSv1.3, TLSv1.2 or both")));
         }
         return list.replaceAll("(?i) *tlsv", "TLSv");
     }
 
     /** As in RabbitMQ, certificates are demanded only together with their verification. */
-    private static void verifyClients(Map<String, String> environment, Map<String, Object> properties) {
-        if (!flag(environment, VERIFY)) {
+    private static void configureClientAuth(Map<String, String> environment, Map<String, Object> properties) {
+        if (!flag(environment, TLS_VERIFY_PEER)) {
             return;
         }
         String authorities = environment.getOrDefault("LEVERET_ADMIN_TLS_CA", "");
         if (authorities.isBlank()) {
             throw new InvalidSettingsException(
-                    List.of(VERIFY + "=true needs LEVERET_ADMIN_TLS_CA (management.ssl.cacertfile)"));
+                    List.of(TLS_VERIFY_PEER + "=true needs LEVERET_ADMIN_TLS_CA (management.ssl.cacertfile)"));
         }
-        properties.put(BUNDLE + "truststore.certificate", authorities);
+        properties.put(BUNDLE_PREFIX + "truststore.certificate", authorities);
         properties.put(
                 "server.ssl.client-auth",
                 flag(environment, "LEVERET_ADMIN_TLS_FAIL_IF_NO_PEER_CERT") ? "need" : "want");

@@ -19,17 +19,17 @@ import org.springframework.core.env.Environment;
 /** Reads the ways to log in from the variables. */
 @Configuration(proxyBeanMethods = false)
 class LoginConfiguration {
-    private static final String ENABLED = "LEVERET_ADMIN_OAUTH_ENABLED";
+    private static final String OAUTH_ENABLED = "LEVERET_ADMIN_OAUTH_ENABLED";
     private static final String CLIENT_ID = "LEVERET_ADMIN_OAUTH_CLIENT_ID";
     private static final String PROVIDER_URL = "LEVERET_ADMIN_OAUTH_PROVIDER_URL";
-    private static final String NO_FORM = "LEVERET_ADMIN_OAUTH_DISABLE_BASIC_AUTH";
+    private static final String OAUTH_DISABLE_BASIC_AUTH = "LEVERET_ADMIN_OAUTH_DISABLE_BASIC_AUTH";
 
     @Bean
     LoginSettings loginSettings(Environment environment) {
         UnaryOperator<String> variables =
                 name -> environment.getProperty(name, "").strip();
         LoginSettings settings = read(variables);
-        if (settings.sso() == null && flag(variables, ENABLED)) {
+        if (settings.sso() == null && flag(variables, OAUTH_ENABLED)) {
             LoggerFactory.getLogger(LoginConfiguration.class)
                     .warn("Single sign-on is off: it needs management.oauth_client_id, and"
                             + " management.oauth_provider_url or auth_oauth2.issuer");
@@ -51,15 +51,16 @@ class LoginConfiguration {
     static LoginSettings read(UnaryOperator<String> variables) {
         boolean hasBasicAuth = !flag(variables, "LEVERET_ADMIN_DISABLE_BASIC_AUTH");
         // As in RabbitMQ, single sign-on replaces the form unless both are asked for.
-        boolean replacesForm = variables.apply(NO_FORM).isEmpty() || flag(variables, NO_FORM);
-        SsoSettings sso = flag(variables, ENABLED) ? sso(variables) : null;
+        boolean replacesForm =
+                variables.apply(OAUTH_DISABLE_BASIC_AUTH).isEmpty() || flag(variables, OAUTH_DISABLE_BASIC_AUTH);
+        SsoSettings sso = flag(variables, OAUTH_ENABLED) ? readSsoSettings(variables) : null;
         return new LoginSettings(hasBasicAuth, hasBasicAuth && (sso == null || !replacesForm), sso);
     }
 
     /** Null if something is missing, as in RabbitMQ. */
-    private static @Nullable SsoSettings sso(UnaryOperator<String> variables) {
+    private static @Nullable SsoSettings readSsoSettings(UnaryOperator<String> variables) {
         String provider =
-                url(variables, variables.apply(PROVIDER_URL).isEmpty() ? "LEVERET_OAUTH2_ISSUER" : PROVIDER_URL);
+                readUrl(variables, variables.apply(PROVIDER_URL).isEmpty() ? "LEVERET_OAUTH2_ISSUER" : PROVIDER_URL);
         if (provider.isEmpty() || variables.apply(CLIENT_ID).isEmpty()) {
             return null;
         }
@@ -72,12 +73,12 @@ class LoginConfiguration {
                 variables.apply("LEVERET_ADMIN_OAUTH_CLIENT_SECRET"),
                 List.of((scopes.isEmpty() ? "openid profile" : scopes).split(" +", -1)),
                 provider,
-                url(variables, "LEVERET_ADMIN_OAUTH_METADATA_URL"),
+                readUrl(variables, "LEVERET_ADMIN_OAUTH_METADATA_URL"),
                 variables.apply("LEVERET_OAUTH2_RESOURCE_SERVER_ID"),
                 variables.apply("LEVERET_OAUTH2_CA"));
     }
 
-    private static String url(UnaryOperator<String> variables, String name) {
+    private static String readUrl(UnaryOperator<String> variables, String name) {
         String url = variables.apply(name);
         if (!url.isEmpty() && !SsoSettings.isUrl(url)) {
             throw invalid(name, "URL", url, "https://host/path");

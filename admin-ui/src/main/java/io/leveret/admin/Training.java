@@ -54,8 +54,8 @@ public final class Training {
             }
             admin.getBean(History.class).newest(1);
             StatisticsSampler statistics = admin.getBean(StatisticsSampler.class);
-            statistics.keep(new Sample(Instant.EPOCH, 0, 0, 0, 0, 0));
-            statistics.over(Duration.ofDays(1));
+            statistics.persist(new Sample(Instant.EPOCH, 0, 0, 0, 0, 0));
+            statistics.samplesForLast(Duration.ofDays(1));
         }
     }
 
@@ -68,8 +68,8 @@ public final class Training {
     private static void get(URI address) throws IOException {
         HttpURLConnection request = (HttpURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
         request.setReadTimeout(TIMEOUT_MILLIS);
-        boolean isRefused = request.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
-        try (InputStream body = isRefused ? request.getErrorStream() : request.getInputStream()) {
+        boolean isError = request.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
+        try (InputStream body = isError ? request.getErrorStream() : request.getInputStream()) {
             if (body != null) {
                 body.readAllBytes();
             }

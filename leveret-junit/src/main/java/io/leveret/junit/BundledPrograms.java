@@ -17,45 +17,45 @@ import org.jspecify.annotations.Nullable;
 
 /** The node and the CLI from the resources of this jar. They are unpacked once, and deleted when the JVM ends. Any thread. */
 final class BundledPrograms {
-    private static final String OPTIONS =
+    private static final String JVM_OPTIONS =
             "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError"
                     + " -Xmx512m --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow";
 
-    private static @Nullable BundledPrograms unpacked;
+    private static @Nullable BundledPrograms instance;
 
-    private final Path folder;
+    private final Path directory;
 
-    private BundledPrograms(Path folder) {
-        this.folder = folder;
+    private BundledPrograms(Path directory) {
+        this.directory = directory;
     }
 
     static synchronized BundledPrograms get() throws IOException {
-        if (unpacked == null) {
+        if (instance == null) {
             BundledPrograms programs = new BundledPrograms(Files.createTempDirectory("leveret-junit"));
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteTree(programs.folder)));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteTree(programs.directory)));
             programs.unpack();
-            unpacked = programs;
+            instance = programs;
         }
-        return unpacked;
+        return instance;
     }
 
     private void unpack() throws IOException {
-        copy("leveretctl.jar", folder);
-        copy("picocli.jar", folder);
-        copy("NodeMain.class", folder.resolve("main/io/leveret/junit"));
-        Path packed = copy("node-service.jar", folder.resolve("packed"));
+        copy("leveretctl.jar", directory);
+        copy("picocli.jar", directory);
+        copy("NodeMain.class", directory.resolve("main/io/leveret/junit"));
+        Path nodeJar = copy("node-service.jar", directory.resolve("packed"));
         run(
                 List.of(
                         "-Djarmode=tools",
                         "-jar",
-                        packed.toString(),
+                        nodeJar.toString(),
                         "extract",
                         "--force",
                         "--destination",
-                        folder.toString()),
+                        directory.toString()),
                 Map.of(),
                 "unpacking the node");
-        Files.delete(packed);
+        Files.delete(nodeJar);
     }
 
     private static Path copy(String resource, Path target) throws IOException {
@@ -69,52 +69,56 @@ final class BundledPrograms {
     }
 
     /** A new folder that does not outlive the JVM. */
-    Path newFolder() throws IOException {
-        return Files.createTempDirectory(folder, "cluster");
+    Path newDirectory() throws IOException {
+        return Files.createTempDirectory(directory, "cluster");
     }
 
     Process startNode(Map<String, String> settings, Path log) throws IOException {
-        return java(List.of("-cp", path("main", "node-service.jar"), "io.leveret.junit.NodeMain"), settings)
+        return javaCommand(List.of("-cp", classPath("main", "node-service.jar"), "io.leveret.junit.NodeMain"), settings)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
     }
 
     /** The CLI shares its other libraries with the node. */
-    String ctl(List<String> words, Map<String, String> settings) throws IOException {
-        List<String> all = new ArrayList<>(List.of(
-                "-cp", path("leveretctl.jar", "picocli.jar", "node-service.jar"), "io.leveret.ctl.LeveretCtl", "-q"));
-        all.addAll(words);
-        return run(all, settings, "rabbitmqctl " + String.join(" ", words));
+    String runCtl(List<String> arguments, Map<String, String> settings) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                "-cp",
+                classPath("leveretctl.jar", "picocli.jar", "node-service.jar"),
+                "io.leveret.ctl.LeveretCtl",
+                "-q"));
+        command.addAll(arguments);
+        return run(command, settings, "rabbitmqctl " + String.join(" ", arguments));
     }
 
-    private String path(String... entries) {
+    private String classPath(String... entries) {
         return Stream.of(entries)
-                .map(each -> folder.resolve(each).toString())
+                .map(each -> directory.resolve(each).toString())
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    private String run(List<String> arguments, Map<String, String> settings, String what) throws IOException {
-        Path errors = Files.createTempFile(folder, "errors", "");
-        Process process =
-                java(arguments, settings).redirectError(errors.toFile()).start();
+    private String run(List<String> arguments, Map<String, String> settings, String description) throws IOException {
+        Path stderrFile = Files.createTempFile(directory, "errors", "");
+        Process process = javaCommand(arguments, settings)
+                .redirectError(stderrFile.toFile())
+                .start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int status = process.onExit().join().exitValue();
         if (status != 0) {
-            throw new IllegalStateException(what + " has failed with status " + status + ":\n" + output
-                    + new String(Files.readAllBytes(errors), StandardCharsets.UTF_8));
+            throw new IllegalStateException(description + " has failed with status " + status + ":\n" + output
+                    + new String(Files.readAllBytes(stderrFile), StandardCharsets.UTF_8));
         }
         return output;
     }
 
     /** The arguments go through a file, so that they keep their letters in any locale of the test. */
-    private ProcessBuilder java(List<String> arguments, Map<String, String> settings) throws IOException {
+    private ProcessBuilder javaCommand(List<String> arguments, Map<String, String> settings) throws IOException {
         Path file = Files.writeString(
-                Files.createTempFile(folder, "arguments", ""),
+                Files.createTempFile(directory, "arguments", ""),
                 arguments.stream()
-                        .map(BundledPrograms::quoted)
-                        .collect(Collectors.joining("\n", OPTIONS + "\n", "\n")));
+                        .map(BundledPrograms::quote)
+                        .collect(Collectors.joining("\n", JVM_OPTIONS + "\n", "\n")));
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "@" + file);
         // Settings for the developer's own broker, or agents for the test, must not reach these processes.
@@ -126,9 +130,9 @@ final class BundledPrograms {
         return builder;
     }
 
-    private static String quoted(String word) {
+    private static String quote(String argument) {
         return '"'
-                + word.replace("\\", "\\\\")
+                + argument.replace("\\", "\\\\")
                         .replace("\"", "\\\"")
                         .replace("\n", "\\n")
                         .replace("\r", "\\r")
@@ -136,11 +140,12 @@ final class BundledPrograms {
     }
 
     /** What cannot be deleted stays in the temporary directory, which is no reason to fail a test. */
-    static void deleteTree(Path folder) {
-        try (Stream<Path> all = Files.walk(folder)) {
-            all.sorted(Comparator.reverseOrder()).forEach(each -> each.toFile().delete());
+    static void deleteTree(Path directory) {
+        try (Stream<Path> paths = Files.walk(directory)) {
+            paths.sorted(Comparator.reverseOrder())
+                    .forEach(path -> path.toFile().delete());
         } catch (IOException | UncheckedIOException e) {
-            System.err.println("leveret-junit: cannot delete " + folder + ": " + e);
+            System.err.println("leveret-junit: cannot delete " + directory + ": " + e);
         }
     }
 }

@@ -27,18 +27,18 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class LeveretCluster
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
-    private static final int NODES_MAX = 9;
+    private static final int MAX_NODES = 9;
 
     private final int size;
     private final Map<String, String> settings = new HashMap<>();
     private final List<List<String>> policies = new ArrayList<>();
-    private @Nullable RunningCluster running;
+    private @Nullable RunningCluster runningCluster;
 
     /** The id of the class or test with which the cluster ends. Nested classes have callbacks of their own. */
-    private @Nullable String owner;
+    private @Nullable String ownerId;
 
     private interface ClusterAction<T> {
-        T on(RunningCluster cluster) throws IOException;
+        T apply(RunningCluster cluster) throws IOException;
     }
 
     private LeveretCluster(int size) {
@@ -47,15 +47,15 @@ public final class LeveretCluster
 
     /** @param count 1 to 9. A failover needs 3. */
     public static LeveretCluster ofNodes(int count) {
-        if (count < 1 || count > NODES_MAX) {
-            throw new IllegalArgumentException("a cluster has 1 to " + NODES_MAX + " nodes, not " + count);
+        if (count < 1 || count > MAX_NODES) {
+            throw new IllegalArgumentException("a cluster has 1 to " + MAX_NODES + " nodes, not " + count);
         }
         return new LeveretCluster(count);
     }
 
     /** Adds a policy, as {@code rabbitmqctl set_policy} does. Of two that match, the later one applies. */
     public synchronized LeveretCluster withPolicy(String pattern, String definitionJson) {
-        requireUnstarted();
+        requireNotStarted();
         String number = Integer.toString(policies.size() + 1);
         policies.add(List.of("set_policy", "--priority", number, "--", "policy-" + number, pattern, definitionJson));
         return this;
@@ -63,7 +63,7 @@ public final class LeveretCluster
 
     /** Gives all nodes an environment variable, such as {@code LEVERET_HEARTBEAT}. */
     public synchronized LeveretCluster withSetting(String variable, String value) {
-        requireUnstarted();
+        requireNotStarted();
         settings.put(variable, value);
         return this;
     }
@@ -108,54 +108,54 @@ public final class LeveretCluster
      * @return its standard output
      * @throws IllegalStateException if the command fails
      */
-    public String rabbitmqctl(String... words) {
-        return run(cluster -> cluster.ctl(List.of(words)));
+    public String rabbitmqctl(String... arguments) {
+        return run(cluster -> cluster.runCtl(List.of(arguments)));
     }
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        begin(context);
+        setUp(context);
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        begin(context);
+        setUp(context);
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
-        end(context);
+        tearDown(context);
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        end(context);
+        tearDown(context);
     }
 
-    private synchronized void begin(ExtensionContext context) {
-        if (owner == null) {
-            owner = context.getUniqueId();
+    private synchronized void setUp(ExtensionContext context) {
+        if (ownerId == null) {
+            ownerId = context.getUniqueId();
         }
         restartKilledNodes();
     }
 
-    private synchronized void end(ExtensionContext context) {
-        if (context.getUniqueId().equals(owner)) {
-            owner = null;
-            if (running != null) {
-                running.end();
-                running = null;
+    private synchronized void tearDown(ExtensionContext context) {
+        if (context.getUniqueId().equals(ownerId)) {
+            ownerId = null;
+            if (runningCluster != null) {
+                runningCluster.destroy();
+                runningCluster = null;
             }
         }
     }
 
     /** Starts the cluster first if need be, because Spring may ask for the addresses before JUnit's first callback. */
-    private synchronized <T> T run(ClusterAction<T> step) {
+    private synchronized <T> T run(ClusterAction<T> action) {
         try {
-            if (running == null) {
-                running = start();
+            if (runningCluster == null) {
+                runningCluster = start();
             }
-            return step.on(running);
+            return action.apply(runningCluster);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -163,23 +163,23 @@ public final class LeveretCluster
 
     private RunningCluster start() throws IOException {
         RunningCluster cluster = new RunningCluster(size, settings);
-        boolean isUsable = false;
+        boolean isStarted = false;
         try {
             cluster.startAll();
             for (List<String> each : policies) {
-                cluster.ctl(each);
+                cluster.runCtl(each);
             }
-            isUsable = true;
+            isStarted = true;
             return cluster;
         } finally {
-            if (!isUsable) {
-                cluster.end();
+            if (!isStarted) {
+                cluster.destroy();
             }
         }
     }
 
-    private void requireUnstarted() {
-        if (running != null) {
+    private void requireNotStarted() {
+        if (runningCluster != null) {
             throw new IllegalStateException("the cluster is already running. Configure it where its field is declared");
         }
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** One node, which keeps its ports and its data from one process to the next. Owned by its cluster. */
 final class Node {
     static final String HOST = "127.0.0.1";
-    private static final int ANSWER_MILLIS = 5_000;
+    private static final int HTTP_TIMEOUT_MILLIS = 5_000;
     private static final int LOG_LINES = 30;
 
     final String name;
@@ -23,29 +23,29 @@ final class Node {
     final int controlPort = FreePorts.next();
 
     /** Its entry in the list of members. */
-    final String member;
+    final String memberEntry;
 
-    private final Path data;
-    private final Path log;
+    private final Path dataDirectory;
+    private final Path logFile;
     private @Nullable Process process;
 
-    Node(int number, Path folder) {
+    Node(int number, Path directory) {
         name = "rabbit" + number + "@localhost";
-        member = name + "=" + HOST + ":" + FreePorts.next() + ":" + FreePorts.next() + ":" + FreePorts.next() + ":"
+        memberEntry = name + "=" + HOST + ":" + FreePorts.next() + ":" + FreePorts.next() + ":" + FreePorts.next() + ":"
                 + controlPort;
-        data = folder.resolve(name);
-        log = folder.resolve(name + ".log");
+        dataDirectory = directory.resolve(name);
+        logFile = directory.resolve(name + ".log");
     }
 
-    void start(BundledPrograms programs, Map<String, String> common) throws IOException {
-        Map<String, String> settings = new HashMap<>(common);
+    void start(BundledPrograms programs, Map<String, String> commonSettings) throws IOException {
+        Map<String, String> settings = new HashMap<>(commonSettings);
         settings.put("LEVERET_NODE_NAME", name);
-        settings.put("LEVERET_DATA", data.toString());
+        settings.put("LEVERET_DATA", dataDirectory.toString());
         settings.put("LEVERET_AMQP_PORT", Integer.toString(amqpPort));
-        process = programs.startNode(settings, log);
+        process = programs.startNode(settings, logFile);
     }
 
-    boolean runs() {
+    boolean isRunning() {
         return process != null && process.isAlive();
     }
 
@@ -59,20 +59,20 @@ final class Node {
         try {
             URI uri = URI.create("http://" + HOST + ":" + controlPort + "/actuator/health/readiness");
             HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-            connection.setConnectTimeout(ANSWER_MILLIS);
-            connection.setReadTimeout(ANSWER_MILLIS);
+            connection.setConnectTimeout(HTTP_TIMEOUT_MILLIS);
+            connection.setReadTimeout(HTTP_TIMEOUT_MILLIS);
             try {
                 return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
             } finally {
                 connection.disconnect();
             }
-        } catch (IOException closed) {
+        } catch (IOException e) {
             return false;
         }
     }
 
-    String endOfLog() throws IOException {
-        List<String> lines = new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
+    String logTail() throws IOException {
+        List<String> lines = new String(Files.readAllBytes(logFile), StandardCharsets.UTF_8)
                 .lines()
                 .toList();
         return String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));

@@ -8,9 +8,9 @@ final class NodeMain {
     private NodeMain() {}
 
     public static void main(String[] arguments) throws ReflectiveOperationException {
-        Thread watch = new Thread(NodeMain::haltWhenInputCloses, "parent-watch");
-        watch.setDaemon(true);
-        watch.start();
+        Thread watcher = new Thread(NodeMain::haltWhenInputCloses, "parent-watch");
+        watcher.setDaemon(true);
+        watcher.start();
         Class.forName("io.leveret.node.NodeApplication")
                 .getMethod("main", String[].class)
                 .invoke(null, (Object) arguments);

@@ -20,57 +20,57 @@ final class RunningCluster {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final BundledPrograms programs = BundledPrograms.get();
-    private final Path folder = programs.newFolder();
+    private final Path directory = programs.newDirectory();
     private final Map<String, String> settings = new HashMap<>();
     private final List<Node> nodes;
 
-    RunningCluster(int size, Map<String, String> given) throws IOException {
+    RunningCluster(int size, Map<String, String> extraSettings) throws IOException {
         nodes = IntStream.rangeClosed(1, size)
-                .mapToObj(number -> new Node(number, folder))
+                .mapToObj(number -> new Node(number, directory))
                 .toList();
         settings.put("LEVERET_BIND", Node.HOST);
         settings.put("LEVERET_METRICS_PORT", "none");
         // The default would block publishers on a build machine with a small disk.
         settings.put("LEVERET_DISK_FREE_LIMIT", "50MB");
-        settings.putAll(given);
+        settings.putAll(extraSettings);
         settings.put("LEVERET_SECRET", UUID.randomUUID().toString());
         settings.put(
                 "LEVERET_INITIAL_MEMBERS",
-                nodes.stream().map(each -> each.member).collect(Collectors.joining(",")));
+                nodes.stream().map(node -> node.memberEntry).collect(Collectors.joining(",")));
     }
 
     List<Integer> ports() {
-        return nodes.stream().map(each -> each.amqpPort).toList();
+        return nodes.stream().map(node -> node.amqpPort).toList();
     }
 
     /** Starts the nodes that do not run, and waits until all accept clients. */
     void startAll() throws IOException {
-        for (Node each : nodes) {
-            if (!each.runs()) {
-                each.start(programs, settings);
+        for (Node node : nodes) {
+            if (!node.isRunning()) {
+                node.start(programs, settings);
             }
         }
-        long end = deadline();
+        long deadline = deadline();
         while (!nodes.stream().allMatch(Node::isReady)) {
-            boolean isLate = hasPassed(end);
-            for (Node each : nodes) {
-                if (!each.runs() || (isLate && !each.isReady())) {
+            boolean isTimedOut = sleepAndCheckDeadline(deadline);
+            for (Node node : nodes) {
+                if (!node.isRunning() || (isTimedOut && !node.isReady())) {
                     throw new IllegalStateException(
-                            each.name + " has not started. Its log ends with:\n" + each.endOfLog());
+                            node.name + " has not started. Its log ends with:\n" + node.logTail());
                 }
             }
         }
     }
 
     boolean hasKilledNodes() {
-        return !nodes.stream().allMatch(Node::runs);
+        return !nodes.stream().allMatch(Node::isRunning);
     }
 
     /** Waits for a living leader, because the queue may still be failing over from the last kill. */
     Node leaderOf(String queue) throws IOException {
-        long end = deadline();
+        long deadline = deadline();
         do {
-            String pid = ctl(List.of("list_queues", "name", "pid", "--no-table-headers"))
+            String pid = runCtl(List.of("list_queues", "name", "pid", "--no-table-headers"))
                     .lines()
                     .filter(line -> line.startsWith(queue + "\t"))
                     .map(line -> line.substring(queue.length() + 1))
@@ -78,30 +78,30 @@ final class RunningCluster {
                     .orElseThrow(
                             () -> new IllegalArgumentException("queue '" + queue + "' not found in the default vhost"));
             Optional<Node> leader = nodes.stream()
-                    .filter(each -> each.runs() && pid.startsWith("<" + each.name))
+                    .filter(node -> node.isRunning() && pid.startsWith("<" + node.name))
                     .findFirst();
             if (leader.isPresent()) {
                 return leader.get();
             }
-        } while (2 * nodes.stream().filter(Node::runs).count() > nodes.size() && !hasPassed(end));
+        } while (2 * nodes.stream().filter(Node::isRunning).count() > nodes.size() && !sleepAndCheckDeadline(deadline));
         throw new IllegalStateException(
                 "no running node leads '" + queue + "'. It needs a mirror and a majority of the nodes");
     }
 
-    String ctl(List<String> words) throws IOException {
-        Node asked = nodes.stream()
-                .filter(Node::runs)
+    String runCtl(List<String> arguments) throws IOException {
+        Node target = nodes.stream()
+                .filter(Node::isRunning)
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no node is running. Call restartKilledNodes() first"));
-        Map<String, String> own = new HashMap<>(settings);
-        own.put("LEVERET_NODE", asked.name);
-        own.put("LEVERET_CTL_NAME", "rabbitmqctl");
-        return programs.ctl(words, own);
+        Map<String, String> environment = new HashMap<>(settings);
+        environment.put("LEVERET_NODE", target.name);
+        environment.put("LEVERET_CTL_NAME", "rabbitmqctl");
+        return programs.runCtl(arguments, environment);
     }
 
-    void end() {
+    void destroy() {
         nodes.forEach(Node::kill);
-        BundledPrograms.deleteTree(folder);
+        BundledPrograms.deleteTree(directory);
     }
 
     private static long deadline() {
@@ -109,7 +109,7 @@ final class RunningCluster {
     }
 
     /** Pauses first. JUnit's timeouts interrupt the thread. */
-    private static boolean hasPassed(long deadline) {
+    private static boolean sleepAndCheckDeadline(long deadline) {
         LockSupport.parkNanos(POLL_NANOS);
         if (Thread.currentThread().isInterrupted()) {
             throw new IllegalStateException("interrupted while waiting for the cluster");

@@ -32,33 +32,35 @@ public final class CommandCompleter {
     private static final String TIMEOUT_SECONDS = "2";
     private static final Pattern PLACEHOLDER = Pattern.compile("<([^>]+)>");
 
-    private final Function<CommandLineParser.ParsedCommandLine, Invocation> calls;
-    private final String begun;
+    private final Function<CommandLineParser.ParsedCommandLine, Invocation> invocationFactory;
+    private final String prefix;
     private final List<String> words = new ArrayList<>();
     private final Map<String, String> options = new HashMap<>();
     private @Nullable Verb verb;
     /** The long name of the option whose value comes next. */
-    private @Nullable String open;
+    private @Nullable String pendingOption;
 
-    /** @param typed the words up to the cursor; the last one is to be completed, and may be empty */
-    CommandCompleter(List<String> typed, Function<CommandLineParser.ParsedCommandLine, Invocation> calls) {
-        this.calls = calls;
-        this.begun = typed.isEmpty() ? "" : typed.get(typed.size() - 1);
-        typed.subList(0, Math.max(0, typed.size() - 1)).forEach(this::read);
+    /** @param typedWords the words up to the cursor; the last one is to be completed, and may be empty */
+    CommandCompleter(
+            List<String> typedWords, Function<CommandLineParser.ParsedCommandLine, Invocation> invocationFactory) {
+        this.invocationFactory = invocationFactory;
+        this.prefix = typedWords.isEmpty() ? "" : typedWords.get(typedWords.size() - 1);
+        typedWords.subList(0, Math.max(0, typedWords.size() - 1)).forEach(this::consumeWord);
     }
 
-    private void read(String word) {
-        if (open != null) {
-            options.put(open, word);
-            open = null;
+    private void consumeWord(String word) {
+        if (pendingOption != null) {
+            options.put(pendingOption, word);
+            pendingOption = null;
         } else if (word.startsWith("-")) {
             String[] parts = word.split("=", 2);
-            open = known().filter(each -> each.hasValue() && each.spellings().contains(parts[0]))
+            pendingOption = knownOptions()
+                    .filter(option -> option.hasValue() && option.spellings().contains(parts[0]))
                     .map(Option::name)
                     .findFirst()
                     .orElse(null);
-            if (open != null && parts.length == 2) {
-                read(parts[1]);
+            if (pendingOption != null && parts.length == 2) {
+                consumeWord(parts[1]);
             }
         } else {
             words.add(word);
@@ -66,17 +68,17 @@ public final class CommandCompleter {
         }
     }
 
-    private Stream<Option> known() {
-        return CommandLineParser.options(verb).stream();
+    private Stream<Option> knownOptions() {
+        return CommandLineParser.listedOptions(verb).stream();
     }
 
     /** Sorted. A name with control characters is left out, because the shell would show it. */
     List<String> candidates() {
-        Collection<String> all = open == null && begun.startsWith("-")
-                ? known().map(each -> "--" + each.name()).toList()
-                : values(open == null ? nextArgument() : open);
-        return all.stream()
-                .filter(each -> !each.isEmpty() && each.startsWith(begun))
+        Collection<String> values = pendingOption == null && prefix.startsWith("-")
+                ? knownOptions().map(option -> "--" + option.name()).toList()
+                : values(pendingOption == null ? nextArgument() : pendingOption);
+        return values.stream()
+                .filter(each -> !each.isEmpty() && each.startsWith(prefix))
                 .filter(each -> each.chars().noneMatch(Character::isISOControl))
                 .sorted()
                 .toList();
@@ -90,12 +92,12 @@ public final class CommandCompleter {
         if (verb == null || words.size() > verb.arguments().max()) {
             return "";
         }
-        List<String> names = PLACEHOLDER
+        List<String> placeholders = PLACEHOLDER
                 .matcher(verb.arguments().synopsis())
                 .results()
                 .map(each -> each.group(1))
                 .toList();
-        return names.isEmpty() ? "" : names.get(Math.min(words.size(), names.size()) - 1);
+        return placeholders.isEmpty() ? "" : placeholders.get(Math.min(words.size(), placeholders.size()) - 1);
     }
 
     private Collection<String> values(String kind) {
@@ -106,28 +108,29 @@ public final class CommandCompleter {
             case "formatter" -> Listing.FORMATTERS;
             case "log_level" -> LogVerbs.LEVELS;
             case "apply-to" -> List.of("all", "exchanges", "queues");
-            case "node", "seed_node", "existing_cluster_member_node" -> names("nodes");
-            case "id" -> fields("id", "node", "process", "set-aside");
-            case "vhost" -> names("vhosts");
-            case "user", "username" -> names("users");
-            case "queue" -> names("queues", vhost);
-            case "exchange" -> names("exchanges", vhost);
-            case "name" -> words.get(0).matches("(set|clear)_policy") ? names("policies", vhost) : List.of();
+            case "node", "seed_node", "existing_cluster_member_node" -> fetchNames("nodes");
+            case "id" -> fetchField("id", "node", "process", "set-aside");
+            case "vhost" -> fetchNames("vhosts");
+            case "user", "username" -> fetchNames("users");
+            case "queue" -> fetchNames("queues", vhost);
+            case "exchange" -> fetchNames("exchanges", vhost);
+            case "name" -> words.get(0).matches("(set|clear)_policy") ? fetchNames("policies", vhost) : List.of();
             default -> List.of();
         };
     }
 
-    private List<String> names(String... path) {
-        return fields("name", path);
+    private List<String> fetchNames(String... path) {
+        return fetchField("name", path);
     }
 
-    private List<String> fields(String field, String... path) {
+    private List<String> fetchField(String field, String... path) {
         options.put("timeout", TIMEOUT_SECONDS);
         try {
-            ControlClient client = calls.apply(new CommandLineParser.ParsedCommandLine(List.of(), options))
+            ControlClient client = invocationFactory
+                    .apply(new CommandLineParser.ParsedCommandLine(List.of(), options))
                     .client();
             return client.get(PercentEncoding.path(path) + "?disable_stats=true").values().stream()
-                    .map(each -> each.path(field).asString(""))
+                    .map(element -> element.path(field).asString(""))
                     .toList();
         } catch (CtlException | UsageException | NodeUnreachableException e) {
             return List.of(); // the command itself will say what is wrong

@@ -33,15 +33,15 @@ public final class LeveretCtl {
     private static final int DEFAULT_TIMEOUT_SECONDS = 60;
 
     private final Map<String, String> environment;
-    private final Map<String, String> givenEnvironment;
+    private final Map<String, String> rawEnvironment;
     private final PrintStream out;
     private final PrintStream err;
     private final String program;
-    private final NamesToEscape names = new NamesToEscape();
+    private final NamesToEscape namesToEscape = new NamesToEscape();
 
     LeveretCtl(Map<String, String> environment, PrintStream out, PrintStream err) {
         this.environment = RabbitMqSettings.readUsable(environment, RabbitMqSettings.hostName());
-        this.givenEnvironment = environment;
+        this.rawEnvironment = environment;
         this.out = out;
         this.err = err;
         this.program = environment.getOrDefault("LEVERET_CTL_NAME", "leveretctl");
@@ -50,22 +50,24 @@ public final class LeveretCtl {
     /** Runs one command and ends the process with its status. */
     public static void main(String[] arguments) {
         SecurityProviders.preferHmac();
-        PrintStream out = stream(FileDescriptor.out);
-        PrintStream err = stream(FileDescriptor.err);
+        PrintStream out = utf8Stream(FileDescriptor.out);
+        PrintStream err = utf8Stream(FileDescriptor.err);
         int status = new LeveretCtl(System.getenv(), out, err).run(arguments);
         out.flush();
         err.flush();
         System.exit(status);
     }
 
-    private static PrintStream stream(FileDescriptor descriptor) {
+    private static PrintStream utf8Stream(FileDescriptor descriptor) {
         return new PrintStream(new FileOutputStream(descriptor), false, StandardCharsets.UTF_8);
     }
 
     /** Runs one command. @return the exit status */
     int run(String[] arguments) {
         if (arguments.length > 0 && arguments[0].equals(CommandCompleter.OPTION)) {
-            new CommandCompleter(List.of(arguments).subList(1, arguments.length), parts -> call("autocomplete", parts))
+            new CommandCompleter(
+                            List.of(arguments).subList(1, arguments.length),
+                            parsed -> createInvocation("autocomplete", parsed))
                     .candidates()
                     .forEach(out::println);
             return 0;
@@ -78,26 +80,26 @@ public final class LeveretCtl {
         if (arguments.length == 1 && arguments[0].matches("--(help|version)")) {
             return run(new String[] {arguments[0].substring("--".length())});
         }
-        Arrays.stream(arguments).forEach(names::add);
-        String name = CommandLineParser.verb(arguments);
+        Arrays.stream(arguments).forEach(namesToEscape::add);
+        String name = CommandLineParser.findVerbName(arguments);
         Verb verb = Verbs.find(name);
         if (verb == null) {
-            return unknown(name);
+            return reportUnknownCommand(name);
         }
         try {
-            CommandLineParser.ParsedCommandLine parts = CommandLineParser.parse(verb, arguments);
-            if (parts.options().containsKey("help")) {
+            CommandLineParser.ParsedCommandLine parsed = CommandLineParser.parse(verb, arguments);
+            if (parsed.options().containsKey("help")) {
                 out.print(Help.of(verb, program));
                 return 0;
             }
-            parts.options().values().forEach(names::add);
-            Invocation call = call(name, parts);
-            warnOfIgnoredOptions(verb, call);
-            if (call.has("dry-run")
-                    && verb.options().stream().noneMatch(own -> own.name().equals("dry-run"))) {
-                call.say("Dry run: '" + name + "' was not run.");
+            parsed.options().values().forEach(namesToEscape::add);
+            Invocation invocation = createInvocation(name, parsed);
+            warnAboutIgnoredOptions(verb, invocation);
+            if (invocation.has("dry-run")
+                    && verb.options().stream().noneMatch(option -> option.name().equals("dry-run"))) {
+                invocation.printInfo("Dry run: '" + name + "' was not run.");
             } else {
-                verb.run(call);
+                verb.run(invocation);
             }
             return 0;
         } catch (UsageException e) {
@@ -118,7 +120,7 @@ public final class LeveretCtl {
     }
 
     private void printError(String text) {
-        err.println(ControlCharacters.inOutput(text, names.all()));
+        err.println(ControlCharacters.escapeOutput(text, namesToEscape.all()));
     }
 
     /** With UTF-8, a replacement character may be meant: it names an object that a client has declared. */
@@ -127,26 +129,26 @@ public final class LeveretCtl {
     }
 
     /** Quiet commands do not warn, because scripts often parse standard error together with their output. */
-    private void warnOfIgnoredOptions(Verb verb, Invocation call) {
-        for (Option each : CommandLineParser.accepted(verb)) {
-            if (!each.hasEffect() && call.has(each.name()) && call.isVerbose()) {
-                err.println("Warning: --" + each.name() + " has no effect on '" + verb.name() + "'.");
+    private void warnAboutIgnoredOptions(Verb verb, Invocation invocation) {
+        for (Option option : CommandLineParser.acceptedOptions(verb)) {
+            if (!option.hasEffect() && invocation.has(option.name()) && invocation.isVerbose()) {
+                err.println("Warning: --" + option.name() + " has no effect on '" + verb.name() + "'.");
             }
         }
     }
 
-    private Invocation call(String verb, CommandLineParser.ParsedCommandLine parts) {
-        String formatter = parts.options().getOrDefault("formatter", "table");
+    private Invocation createInvocation(String verb, CommandLineParser.ParsedCommandLine parsed) {
+        String formatter = parsed.options().getOrDefault("formatter", "table");
         if (!Listing.FORMATTERS.contains(formatter)) {
             throw new UsageException("Error (argument validation): Invalid options for this command:\n--formatter : "
                     + formatter + "\nUse table, json, json_stream, csv or pretty_table.");
         }
         // An import takes as long as its file needs.
-        int usual = verb.equals("import_definitions") ? -1 : DEFAULT_TIMEOUT_SECONDS;
-        String seconds = parts.options().getOrDefault("timeout", Integer.toString(usual));
-        String here =
+        int defaultTimeout = verb.equals("import_definitions") ? -1 : DEFAULT_TIMEOUT_SECONDS;
+        String seconds = parsed.options().getOrDefault("timeout", Integer.toString(defaultTimeout));
+        String defaultNode =
                 environment.getOrDefault("LEVERET_NODE", environment.getOrDefault("LEVERET_NODE_NAME", "rabbit1"));
-        String node = parts.options().getOrDefault("node", here);
+        String node = parsed.options().getOrDefault("node", defaultNode);
         NodeAddress address = NodeAddress.of(node, environment);
         int timeout = Integer.parseInt(seconds);
         if (timeout == 0) {
@@ -157,11 +159,12 @@ public final class LeveretCtl {
         // A negative timeout means no limit.
         ControlClient client = new ControlClient(
                 address,
-                new ClusterSecret(environment, parts.options())::read,
+                new ClusterSecret(environment, parsed.options())::read,
                 isTlsRequired(),
                 (int) Math.min(Math.max(timeout, 0) * 1000L, Integer.MAX_VALUE),
-                names);
-        return new Invocation(program, parts.words(), parts.options(), client, out, err, environment, givenEnvironment);
+                namesToEscape);
+        return new Invocation(
+                program, parsed.positionals(), parsed.options(), client, out, err, environment, rawEnvironment);
     }
 
     private boolean isTlsRequired() {
@@ -173,12 +176,12 @@ public final class LeveretCtl {
         return Boolean.parseBoolean(value);
     }
 
-    private int unknown(String name) {
+    private int reportUnknownCommand(String name) {
         if (!name.isEmpty()) {
             printError("\nCommand '" + name + "' not found. ");
-            String near = Verbs.nearest(name);
-            if (near != null) {
-                err.println("Did you mean '" + near + "'? ");
+            String suggestion = Verbs.findMostSimilar(name);
+            if (suggestion != null) {
+                err.println("Did you mean '" + suggestion + "'? ");
                 return CtlException.USAGE;
             }
         }

@@ -16,7 +16,7 @@ import java.util.Map;
  * archives the classes that this loads.
  */
 public final class Training {
-    private static final byte[] ANSWER = """
+    private static final byte[] STUB_RESPONSE = """
             [{"name": "a", "running": true, "messages": 1, "rate": 0.5, "tags": [], "ports": [],
               "definition": {"a": null}}]""".getBytes(StandardCharsets.UTF_8);
 
@@ -45,20 +45,20 @@ public final class Training {
         HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         node.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
-            exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, ANSWER.length);
-            exchange.getResponseBody().write(ANSWER);
+            exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, STUB_RESPONSE.length);
+            exchange.getResponseBody().write(STUB_RESPONSE);
             exchange.close();
         });
         node.start();
-        try (PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8)) {
+        try (PrintStream nullStream = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8)) {
             Map<String, String> settings = Map.of(
                     "RABBITMQ_ERLANG_COOKIE",
                     "training",
                     "LEVERET_CONTROL",
                     "127.0.0.1:" + node.getAddress().getPort());
-            LeveretCtl program = new LeveretCtl(settings, nowhere, nowhere);
+            LeveretCtl program = new LeveretCtl(settings, nullStream, nullStream);
             // Commands with records need the mapper.
-            ControlClient.JSON.treeToValue(ControlClient.JSON.readTree(ANSWER), List.class);
+            ControlClient.JSON.treeToValue(ControlClient.JSON.readTree(STUB_RESPONSE), List.class);
             COMMANDS.forEach(each -> program.run(each.split(" ")));
         } finally {
             node.stop(0);

@@ -17,15 +17,20 @@ class LauncherLocaleTest {
     @ParameterizedTest
     @CsvSource({"HOME, /, C.UTF-8", "LANG, POSIX, C.UTF-8", "LC_ALL, C, C.UTF-8", "LANG, zh_CN.GBK, ''"})
     void aMissingLocaleBecomesUtf8AndAChosenOneStays(
-            String variable, String value, String expected, @TempDir Path folder) throws Exception {
-        Files.createDirectory(folder.resolve("lib"));
-        Path java = Files.writeString(folder.resolve("java"), "#!/bin/sh\nprintf %s \"${LC_ALL:-}\"\n");
+            String variable, String value, String expected, @TempDir Path directory) throws Exception {
+        Files.createDirectory(directory.resolve("lib"));
+        Path java = Files.writeString(directory.resolve("java"), "#!/bin/sh\nprintf %s \"${LC_ALL:-}\"\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
         ProcessBuilder launcher = new ProcessBuilder("../bin/leveretctl", "version");
         launcher.environment().clear();
         launcher.environment()
                 .putAll(Map.of(
-                        "PATH", folder + ":/usr/bin:/bin", "LEVERET_CTL_LIB", folder.toString(), variable, value));
+                        "PATH",
+                        directory + ":/usr/bin:/bin",
+                        "LEVERET_CTL_LIB",
+                        directory.toString(),
+                        variable,
+                        value));
         assertThat(launcher.start().getInputStream()).hasContent(expected);
     }
 }

@@ -35,30 +35,30 @@ public final class NodeApplication {
     private static final int EXIT_CONFIG = 78;
 
     private static final int EXIT_FAILED = 1;
-    private static final String NAMES_KEPT_SECONDS = "5";
+    private static final String DNS_CACHE_TTL_SECONDS = "5";
 
     /** The image sets this system property when it runs node and admin in one container. */
-    private static final String HAS_ADMIN = "leveret.has.admin";
+    private static final String HAS_ADMIN_PROPERTY = "leveret.has.admin";
 
-    private static final int ADMIN_START_SECONDS = 180;
+    private static final int ADMIN_START_TIMEOUT_SECONDS = 180;
 
     private NodeApplication() {}
 
     /** Returns when the broker accepts clients. The threads of the HTTP servers keep the process alive. */
     @SuppressWarnings("IllegalCatch") // the last place to report in one line why the node cannot start
     public static void main(String[] arguments) {
-        forgetAddressesSoon();
+        shortenDnsCaching();
         AnyHostName.acceptInTls();
         RabbitMqSettings settings;
         NodeConfig config;
         try {
-            settings = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName(), StompSettings::faults);
+            settings = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName(), StompSettings::validate);
             NodeLog.configure(
                     settings.environment().getOrDefault("LEVERET_LOG_LEVEL", "info"),
                     settings.environment().getOrDefault("LEVERET_LOG_FILE", ""));
             config = NodeConfig.fromEnvironment(settings.environment());
         } catch (ConfigException | InvalidSettingsException | IllegalArgumentException e) {
-            end(EXIT_CONFIG, e);
+            exitWithError(EXIT_CONFIG, e);
             return;
         }
         LOG.info("starting {}: Leveret {} on Java {}", config.nodeName(), NodeServer.VERSION, Runtime.version());
@@ -70,15 +70,15 @@ public final class NodeApplication {
             }
             HeapShrinker.start(new FatalFaultHandler());
             NodeServer node = new NodeServer(config);
-            NamedThreadFactory.atExit("stop", node::close);
+            NamedThreadFactory.addShutdownHook("stop", node::close);
             node.boot();
         } catch (RuntimeException | Error e) {
-            end(EXIT_FAILED, NestedExceptionUtils.getMostSpecificCause(e));
+            exitWithError(EXIT_FAILED, NestedExceptionUtils.getMostSpecificCause(e));
         }
-        if (settings.environment().containsKey(SystemdNotifier.SOCKET)) {
-            SystemdNotifier.ready();
+        if (settings.environment().containsKey(SystemdNotifier.SOCKET_VARIABLE)) {
+            SystemdNotifier.notifyReady();
         }
-        if (Boolean.getBoolean(HAS_ADMIN)) {
+        if (Boolean.getBoolean(HAS_ADMIN_PROPERTY)) {
             awaitAdmin(settings.environment());
         }
         // Testcontainers and scripts wait for these words of RabbitMQ.
@@ -88,27 +88,27 @@ public final class NodeApplication {
     /** Who has read the line may use the HTTP API at once, as with RabbitMQ. */
     private static void awaitAdmin(Map<String, String> settings) {
         try {
-            if (!new AdminPort(settings).awaitOpen(ADMIN_START_SECONDS)) {
-                LOG.warn("the admin is still not listening after {} s: see its log", ADMIN_START_SECONDS);
+            if (!new AdminPort(settings).awaitOpen(ADMIN_START_TIMEOUT_SECONDS)) {
+                LOG.warn("the admin is still not listening after {} s: see its log", ADMIN_START_TIMEOUT_SECONDS);
             }
         } catch (IllegalArgumentException e) {
             LOG.warn("LEVERET_ADMIN_PORT: {}", e.getMessage());
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
         }
     }
 
     /** Scripts learn from this file that the process exists. */
-    private static void writePid(String name) {
-        if (name.isBlank()) {
+    private static void writePid(String path) {
+        if (path.isBlank()) {
             return;
         }
-        File file = new File(name);
+        File file = new File(path);
         try {
             new ApplicationPid().write(file);
             file.deleteOnExit();
         } catch (IOException e) {
-            LOG.warn("LEVERET_PID_FILE: cannot write {}: {}", name, Causes.describe(e));
+            LOG.warn("LEVERET_PID_FILE: cannot write {}: {}", path, Causes.describe(e));
         }
     }
 
@@ -116,14 +116,14 @@ public final class NodeApplication {
      * A container may return with another address, and its name may be looked up before it exists. So names are cached
      * for a short time only.
      */
-    private static void forgetAddressesSoon() {
-        Security.setProperty("networkaddress.cache.ttl", NAMES_KEPT_SECONDS);
+    private static void shortenDnsCaching() {
+        Security.setProperty("networkaddress.cache.ttl", DNS_CACHE_TTL_SECONDS);
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
         // gRPC, which Raft uses, has a cache of its own. It reads the system property.
-        System.setProperty("networkaddress.cache.ttl", NAMES_KEPT_SECONDS);
+        System.setProperty("networkaddress.cache.ttl", DNS_CACHE_TTL_SECONDS);
     }
 
-    private static void end(int status, Throwable cause) {
+    private static void exitWithError(int status, Throwable cause) {
         String reason = Causes.describe(cause);
         System.err.println("this node cannot start: " + reason.replace('\n', ' '));
         System.exit(status);

@@ -36,14 +36,14 @@ public final class Training {
     private static final Logger LOG = LoggerFactory.getLogger(Training.class);
 
     /** Set for an AOT cache, which needs each step so often that Java compiles it. For a CDS archive once is enough. */
-    private static final String FOR_PROFILES = "leveret.training.profiles";
+    private static final String PROFILES_PROPERTY = "leveret.training.profiles";
 
     private static final int PROFILED_MESSAGES = 40_000;
     private static final int PROFILED_ROUNDS = 120;
-    private static final int NODES = 3;
+    private static final int NODE_COUNT = 3;
     private static final String LOOPBACK = "127.0.0.1";
-    private static final int PORTS_OF_NODE = 6;
-    private static final long SECONDS_MAX = 120;
+    private static final int PORTS_PER_NODE = 6;
+    private static final long START_TIMEOUT_SECONDS = 120;
     private static final String DEFINITIONS = """
             {"policies": [{"vhost": "/", "name": "all", "pattern": "^training",
               "definition": {"ha-mode": "all", "ha-sync-mode": "automatic"}}]}""";
@@ -56,7 +56,7 @@ public final class Training {
         int status = 0;
         try {
             NodeLog.configure("info", "");
-            train(Path.of(arguments[0]), Boolean.getBoolean(FOR_PROFILES));
+            train(Path.of(arguments[0]), Boolean.getBoolean(PROFILES_PROPERTY));
         } catch (Exception e) {
             LOG.error("the training run failed", e);
             status = 1;
@@ -69,13 +69,13 @@ public final class Training {
     static void warmUp(int messages) {
         LOG.info("warming up with {} messages", messages);
         try {
-            Path folder = Files.createTempDirectory("leveret-warm-up");
-            try (CloseStack after = new CloseStack()) {
-                after.add(() -> FileTree.delete(folder));
-                after.add(NodeLog.errorsOnly());
-                List<NodeConfig> nodes = configure(folder, 2);
-                start(nodes, after);
-                clients(nodes).stream(messages);
+            Path directory = Files.createTempDirectory("leveret-warm-up");
+            try (CloseStack cleanup = new CloseStack()) {
+                cleanup.add(() -> FileTree.delete(directory));
+                cleanup.add(NodeLog.suppressNonErrors());
+                List<NodeConfig> nodes = configure(directory, 2);
+                start(nodes, cleanup);
+                newClients(nodes).runBatched(messages);
             }
         } catch (Exception e) {
             LOG.warn("JIT warm-up failed, so the first messages will be slower: {}", e.toString());
@@ -83,38 +83,39 @@ public final class Training {
     }
 
     /** Leaves the nodes running, because the process ends next. */
-    private static void train(Path folder, boolean isForProfiles) throws Exception {
-        List<NodeConfig> nodes = configure(folder, NODES);
-        List<NodeServer> running = start(nodes, new CloseStack());
-        TrainingClients clients = clients(nodes);
-        clients.stream(isForProfiles ? PROFILED_MESSAGES : 1);
-        clients.oneAtATime(isForProfiles ? PROFILED_ROUNDS : NODES);
-        clients.failOver(running.get(0)::abandon);
+    private static void train(Path directory, boolean collectsProfiles) throws Exception {
+        List<NodeConfig> nodes = configure(directory, NODE_COUNT);
+        List<NodeServer> servers = start(nodes, new CloseStack());
+        TrainingClients clients = newClients(nodes);
+        clients.runBatched(collectsProfiles ? PROFILED_MESSAGES : 1);
+        clients.runSynchronous(collectsProfiles ? PROFILED_ROUNDS : NODE_COUNT);
+        clients.runFailover(servers.get(0)::abandon);
     }
 
-    private static List<NodeServer> start(List<NodeConfig> nodes, CloseStack opened) throws Exception {
-        WorkerPool starts = opened.add(new WorkerPool("training", nodes.size(), 1));
-        List<NodeServer> running = new ArrayList<>();
-        List<CompletableFuture<?>> boots = new ArrayList<>();
-        for (NodeConfig each : nodes) {
-            NodeServer node = new NodeServer(each);
-            opened.add(node::abandon);
-            running.add(node);
-            boots.add(CompletableFuture.runAsync(node::boot, starts));
+    private static List<NodeServer> start(List<NodeConfig> nodes, CloseStack resources) throws Exception {
+        WorkerPool startPool = resources.add(new WorkerPool("training", nodes.size(), 1));
+        List<NodeServer> servers = new ArrayList<>();
+        List<CompletableFuture<?>> bootFutures = new ArrayList<>();
+        for (NodeConfig config : nodes) {
+            NodeServer node = new NodeServer(config);
+            resources.add(node::abandon);
+            servers.add(node);
+            bootFutures.add(CompletableFuture.runAsync(node::boot, startPool));
         }
-        CompletableFuture.allOf(boots.toArray(CompletableFuture[]::new)).get(SECONDS_MAX, TimeUnit.SECONDS);
-        return running;
+        CompletableFuture.allOf(bootFutures.toArray(CompletableFuture[]::new))
+                .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return servers;
     }
 
-    private static TrainingClients clients(List<NodeConfig> nodes) {
+    private static TrainingClients newClients(List<NodeConfig> nodes) {
         return new TrainingClients(
                 LOOPBACK,
-                nodes.stream().map(each -> each.amqp().port()).toList(),
-                nodes.get(0).firstStart().password());
+                nodes.stream().map(config -> config.amqp().port()).toList(),
+                nodes.get(0).bootstrap().password());
     }
 
-    private static List<NodeConfig> configure(Path folder, int count) throws Exception {
-        Iterator<Integer> ports = freePorts(count * PORTS_OF_NODE).iterator();
+    private static List<NodeConfig> configure(Path directory, int count) throws Exception {
+        Iterator<Integer> ports = freePorts(count * PORTS_PER_NODE).iterator();
         List<MemberAddress> members = Stream.of("a@localhost", "b@localhost", "c@localhost")
                 .limit(count)
                 .map(name -> new MemberAddress(
@@ -134,12 +135,13 @@ public final class Training {
                 "LEVERET_DISK_FREE_LIMIT",
                 "1MB",
                 "LEVERET_LOAD_DEFINITIONS",
-                Files.writeString(folder.resolve("definitions.json"), DEFINITIONS)
+                Files.writeString(directory.resolve("definitions.json"), DEFINITIONS)
                         .toString()));
         List<NodeConfig> nodes = new ArrayList<>();
-        for (MemberAddress each : members) {
-            settings.put("LEVERET_NODE_NAME", each.name().value());
-            settings.put("LEVERET_DATA", folder.resolve(each.name().value()).toString());
+        for (MemberAddress address : members) {
+            settings.put("LEVERET_NODE_NAME", address.name().value());
+            settings.put(
+                    "LEVERET_DATA", directory.resolve(address.name().value()).toString());
             settings.put("LEVERET_AMQP_PORT", ports.next().toString());
             settings.put("LEVERET_METRICS_PORT", ports.next().toString());
             nodes.add(NodeConfig.fromEnvironment(

@@ -19,43 +19,48 @@ import java.util.concurrent.TimeoutException;
  */
 record TrainingClients(String host, List<Integer> ports, String password) {
     /** Publisher and consumer, each at the leader or at a mirror. */
-    private static final int ROLES = 4;
+    private static final int PLACEMENT_COMBINATIONS = 4;
 
-    private static final int BATCHES = 10;
-    private static final int BATCH = 200;
-    private static final int ACKED_TOGETHER = 10;
-    private static final int CONFIRMS_OF_ROUND = 8;
-    private static final int ROUNDS_OF_NEW_QUEUE = 4;
+    private static final int BATCHES_PER_ROUND = 10;
+    private static final int BATCH_SIZE = 200;
+    private static final int ACK_BATCH_SIZE = 10;
+    private static final int CONFIRMS_PER_ROUND = 8;
+    private static final int ROUNDS_PER_NEW_QUEUE = 4;
     private static final int BODY_BYTES = 900;
-    private static final long MILLIS_MAX = 120_000;
+    private static final long TIMEOUT_MILLIS = 120_000;
 
     /** The policy mirrors the queues whose names begin so. */
     private static final String QUEUE = "training";
 
     /** Publishes and consumes in batches. The first node leads the queue. */
-    void stream(int messages) throws IOException, TimeoutException, InterruptedException {
-        for (int round = 0; round < Math.max(ROLES, messages / (BATCHES * BATCH)); round++) {
-            try (Connection from = connect(round % 2);
-                    Connection to = connect(round / 2 % 2)) {
-                publishAndConsume(publisher(from, QUEUE), to.createChannel(), messages < BATCHES * BATCH ? 1 : BATCHES);
+    void runBatched(int messages) throws IOException, TimeoutException, InterruptedException {
+        for (int round = 0;
+                round < Math.max(PLACEMENT_COMBINATIONS, messages / (BATCHES_PER_ROUND * BATCH_SIZE));
+                round++) {
+            try (Connection publisherConnection = connect(round % 2);
+                    Connection consumerConnection = connect(round / 2 % 2)) {
+                publishAndConsume(
+                        openPublisher(publisherConnection, QUEUE),
+                        consumerConnection.createChannel(),
+                        messages < BATCHES_PER_ROUND * BATCH_SIZE ? 1 : BATCHES_PER_ROUND);
             }
         }
     }
 
     /** In each round a client connects, declares its queues, and waits for each confirm. */
-    void oneAtATime(int rounds) throws IOException, TimeoutException, InterruptedException {
+    void runSynchronous(int rounds) throws IOException, TimeoutException, InterruptedException {
         for (int round = 0; round < rounds; round++) {
             try (Connection connection = connect(round % ports.size())) {
-                Channel channel = publisher(connection, QUEUE);
-                channel.queueDelete(exclusiveQueue(channel, "reply." + round));
+                Channel channel = openPublisher(connection, QUEUE);
+                channel.queueDelete(declareExclusiveQueue(channel, "reply." + round));
                 // This one ends with its connection.
-                channel.basicConsume(exclusiveQueue(channel, "all.*.#"), true, (tag, delivery) -> {}, tag -> {});
-                for (int i = 0; i < CONFIRMS_OF_ROUND; i++) {
+                channel.basicConsume(declareExclusiveQueue(channel, "all.*.#"), true, (tag, delivery) -> {}, tag -> {});
+                for (int i = 0; i < CONFIRMS_PER_ROUND; i++) {
                     publishAndGet(channel, QUEUE);
                 }
-                if (round % ROUNDS_OF_NEW_QUEUE == 0) {
+                if (round % ROUNDS_PER_NEW_QUEUE == 0) {
                     String queue = QUEUE + round;
-                    publishAndGet(publisher(connection, queue), queue);
+                    publishAndGet(openPublisher(connection, queue), queue);
                     channel.queueDelete(queue);
                 }
             }
@@ -63,15 +68,15 @@ record TrainingClients(String host, List<Integer> ports, String password) {
     }
 
     /** @param crash ends the first node */
-    void failOver(Runnable crash) throws IOException, TimeoutException, InterruptedException {
-        try (Connection from = connect(1);
-                Connection to = connect(2)) {
-            Channel publisher = publisher(from, QUEUE);
-            Channel consumer = to.createChannel();
+    void runFailover(Runnable crash) throws IOException, TimeoutException, InterruptedException {
+        try (Connection publisherConnection = connect(1);
+                Connection consumerConnection = connect(2)) {
+            Channel publisher = openPublisher(publisherConnection, QUEUE);
+            Channel consumer = consumerConnection.createChannel();
             consumer.basicConsume(QUEUE, true, (tag, delivery) -> {}, tag -> {});
             publish(publisher, QUEUE);
             crash.run();
-            for (int i = 0; i < CONFIRMS_OF_ROUND; i++) {
+            for (int i = 0; i < CONFIRMS_PER_ROUND; i++) {
                 publish(publisher, QUEUE);
             }
         }
@@ -86,7 +91,7 @@ record TrainingClients(String host, List<Integer> ports, String password) {
         return factory.newConnection();
     }
 
-    private static Channel publisher(Connection connection, String queue) throws IOException {
+    private static Channel openPublisher(Connection connection, String queue) throws IOException {
         Channel channel = connection.createChannel();
         channel.queueDeclare(queue, true, false, false, null);
         channel.queueBind(queue, "amq.direct", queue);
@@ -94,7 +99,7 @@ record TrainingClients(String host, List<Integer> ports, String password) {
         return channel;
     }
 
-    private static String exclusiveQueue(Channel channel, String key) throws IOException {
+    private static String declareExclusiveQueue(Channel channel, String key) throws IOException {
         String queue = channel.queueDeclare().getQueue();
         channel.queueBind(queue, "amq.topic", key);
         return queue;
@@ -104,43 +109,43 @@ record TrainingClients(String host, List<Integer> ports, String password) {
     private static void publish(Channel channel, String queue)
             throws IOException, TimeoutException, InterruptedException {
         channel.basicPublish("", queue, MessageProperties.PERSISTENT_BASIC, new byte[BODY_BYTES]);
-        channel.waitForConfirms(MILLIS_MAX);
+        channel.waitForConfirms(TIMEOUT_MILLIS);
     }
 
     private static void publishAndGet(Channel channel, String queue)
             throws IOException, TimeoutException, InterruptedException {
         publish(channel, queue);
-        GetResponse got = channel.basicGet(queue, false);
-        if (got != null) {
-            channel.basicAck(got.getEnvelope().getDeliveryTag(), false);
+        GetResponse response = channel.basicGet(queue, false);
+        if (response != null) {
+            channel.basicAck(response.getEnvelope().getDeliveryTag(), false);
         }
     }
 
     private static void publishAndConsume(Channel publisher, Channel consumer, int batches)
             throws IOException, TimeoutException, InterruptedException {
-        consumer.basicQos(BATCH);
-        CountDownLatch delivered = new CountDownLatch(batches * BATCH);
+        consumer.basicQos(BATCH_SIZE);
+        CountDownLatch delivered = new CountDownLatch(batches * BATCH_SIZE);
         consumer.basicConsume(
                 QUEUE,
                 (tag, delivery) -> {
-                    long number = delivery.getEnvelope().getDeliveryTag();
-                    if (number % ACKED_TOGETHER == 0) {
-                        consumer.basicAck(number, true);
+                    long deliveryTag = delivery.getEnvelope().getDeliveryTag();
+                    if (deliveryTag % ACK_BATCH_SIZE == 0) {
+                        consumer.basicAck(deliveryTag, true);
                     }
                     delivered.countDown();
                 },
                 tag -> {});
         for (int batch = 0; batch < batches; batch++) {
-            for (int i = 0; i < BATCH; i++) {
+            for (int i = 0; i < BATCH_SIZE; i++) {
                 publisher.basicPublish(
                         batch % 2 == 0 ? "amq.direct" : "",
                         QUEUE,
                         batch == 1 ? MessageProperties.BASIC : MessageProperties.PERSISTENT_BASIC,
                         new byte[BODY_BYTES + i]);
             }
-            publisher.waitForConfirmsOrDie(MILLIS_MAX);
+            publisher.waitForConfirmsOrDie(TIMEOUT_MILLIS);
         }
-        if (!delivered.await(MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+        if (!delivered.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
             throw new TimeoutException("timed out waiting for the warm-up messages");
         }
     }

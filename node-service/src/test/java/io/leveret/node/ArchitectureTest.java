@@ -155,7 +155,7 @@ class ArchitectureTest {
 
     /** These classes act on the verdicts of Retention. */
     @Test
-    void nothingElseDeletesAReplicaOrADataFolder() {
+    void nothingElseDeletesAReplicaOrADataDirectory() {
         Set<String> callers = new TreeSet<>();
         classes.forEach(each -> each.getMethodCallsFromSelf().stream()
                 .filter(call ->

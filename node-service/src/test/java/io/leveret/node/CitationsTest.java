@@ -82,11 +82,11 @@ class CitationsTest {
         List<Path> files = new ArrayList<>();
         try (Stream<Path> top = Files.list(CHECKOUT)) {
             for (Path each : top.toList()) {
-                Path folder = each.endsWith("docs") ? each : each.resolve("src");
+                Path directory = each.endsWith("docs") ? each : each.resolve("src");
                 if (Files.isRegularFile(each)) {
                     files.add(each);
-                } else if (Files.isDirectory(folder)) {
-                    try (Stream<Path> inside = Files.walk(folder)) {
+                } else if (Files.isDirectory(directory)) {
+                    try (Stream<Path> inside = Files.walk(directory)) {
                         inside.filter(Files::isRegularFile).forEach(files::add);
                     }
                 }

@@ -44,8 +44,8 @@ class DocumentationTest {
     @Test
     void theConfigurationPageNamesExactlyTheVariablesThatAreRead() throws IOException {
         Set<String> read = new TreeSet<>();
-        for (String folder : SOURCES) {
-            for (Path file : files(folder)) {
+        for (String directory : SOURCES) {
+            for (Path file : files(directory)) {
                 read.addAll(found(READ, file));
             }
         }
@@ -100,8 +100,8 @@ class DocumentationTest {
 
     @Test
     void thePagesForOperatorsNameNoTestClasses() throws IOException {
-        for (String folder : List.of("docs/install", "docs/operating", "docs/reference")) {
-            for (Path page : files(folder)) {
+        for (String directory : List.of("docs/install", "docs/operating", "docs/reference")) {
+            for (Path page : files(directory)) {
                 assertThat(found(TEST_CLASS, page)).as(page.toString()).isEmpty();
             }
         }
@@ -111,8 +111,8 @@ class DocumentationTest {
         return FOR_ENGINEERS.stream().map(CHECKOUT::resolve).anyMatch(page::startsWith);
     }
 
-    private static List<Path> files(String folder) throws IOException {
-        try (Stream<Path> all = Files.walk(CHECKOUT.resolve(folder))) {
+    private static List<Path> files(String directory) throws IOException {
+        try (Stream<Path> all = Files.walk(CHECKOUT.resolve(directory))) {
             return all.filter(Files::isRegularFile).toList();
         }
     }

@@ -71,7 +71,7 @@ class EveryWayInTest {
     private static final String APP = "app";
     private static final String TAKEN = "taken";
     private static final String TRACE = "amq.rabbitmq.trace";
-    private static final int MESSAGE_BYTES_MAX = 1024;
+    private static final int MAX_MESSAGE_BYTES = 1024;
 
     @AutoClose
     private static ControlFixture node;
@@ -90,10 +90,10 @@ class EveryWayInTest {
     private final Map<String, Object> properties = new HashMap<>();
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        Map<String, String> settings = Map.of("LEVERET_MAX_MESSAGE_SIZE", String.valueOf(MESSAGE_BYTES_MAX));
-        ServerLimits limits = new ServerLimits(1_000, 1_000, MESSAGE_BYTES_MAX, 64 << 20);
-        node = new ControlFixture(folder, settings, listener -> listener.withLimits(listener.channelMax(), limits));
+    static void start(@TempDir Path directory) throws Exception {
+        Map<String, String> settings = Map.of("LEVERET_MAX_MESSAGE_SIZE", String.valueOf(MAX_MESSAGE_BYTES));
+        ServerLimits limits = new ServerLimits(1_000, 1_000, MAX_MESSAGE_BYTES, 64 << 20);
+        node = new ControlFixture(directory, settings, listener -> listener.withLimits(listener.channelMax(), limits));
     }
 
     @BeforeEach
@@ -131,9 +131,9 @@ class EveryWayInTest {
         boolean isApplied = row.split(" +")[1 + rule.ordinal()].equals("x");
 
         String refusal = switch (rule) {
-            case RIGHTS -> withoutRights(way);
+            case PERMISSIONS -> withoutRights(way);
             case SIZE -> {
-                body = "x".repeat(MESSAGE_BYTES_MAX + 1);
+                body = "x".repeat(MAX_MESSAGE_BYTES + 1);
                 yield "message size 1025 is larger than configured max size 1024";
             }
             case USER_ID -> {
@@ -159,7 +159,7 @@ class EveryWayInTest {
         if (rule == Rule.ALARMS) {
             node.connections().block("low on disk");
         } else if (rule == Rule.LEASE) {
-            effect = ((SharedMetadata.Node) node.scope().store()).expireLease()::isDone;
+            effect = ((SharedMetadata.Node) node.context().store()).expireLease()::isDone;
         }
 
         if (isApplied && refusal != null) {
@@ -215,7 +215,7 @@ class EveryWayInTest {
             int expected = count;
             watcher.basicPublish("amq.direct", "", null, ("m" + count).getBytes(UTF_8));
             soon().until(() ->
-                    bridges().stream().anyMatch(each -> each.progress().moved() >= expected));
+                    bridges().stream().anyMatch(each -> each.progress().transferred() >= expected));
             soon().until(() -> traces.stream().anyMatch(each -> text(each).equals("m" + expected)));
         }
         assertThat(traces).map(each -> text(each)).containsExactly("m1", "m2");
@@ -283,9 +283,10 @@ class EveryWayInTest {
 
     private String replyAddress(List<String> replies) throws Exception {
         watcher.queueDeclare("requests", false, false, false, null);
-        watcher.basicConsume(ReplyAddress.NAME, true, (tag, reply) -> replies.add(text(reply)), tag -> {});
-        AMQP.BasicProperties asking =
-                new AMQP.BasicProperties.Builder().replyTo(ReplyAddress.NAME).build();
+        watcher.basicConsume(ReplyAddress.PSEUDO_QUEUE, true, (tag, reply) -> replies.add(text(reply)), tag -> {});
+        AMQP.BasicProperties asking = new AMQP.BasicProperties.Builder()
+                .replyTo(ReplyAddress.PSEUDO_QUEUE)
+                .build();
         watcher.basicPublish("", "requests", asking, new byte[0]);
         return watcher.basicGet("requests", true).getProps().getReplyTo();
     }
@@ -395,12 +396,12 @@ class EveryWayInTest {
 
     private String bridgeOutcome() {
         for (BridgeManager.RunningBridge each : bridges()) {
-            if (each.progress().moved() > 0) {
+            if (each.progress().transferred() > 0) {
                 return TAKEN;
             } else if (each.progress().reason() != null) {
                 return each.progress().reason();
             } else if (each.progress().isBlocked()
-                    && (each.held() > 0 || each.progress().isIdle())) {
+                    && (each.unackedCount() > 0 || each.progress().isIdle())) {
                 return "blocked";
             }
         }
@@ -408,7 +409,7 @@ class EveryWayInTest {
     }
 
     private List<BridgeManager.RunningBridge> bridges() {
-        return node.scope().bridges().here().stream()
+        return node.context().bridges().localBridges().stream()
                 .filter(each -> each.plan().label().vhost().value().equals(vhost))
                 .toList();
     }

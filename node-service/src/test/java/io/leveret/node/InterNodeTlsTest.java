@@ -56,7 +56,7 @@ class InterNodeTlsTest {
     private final Node b = new Node("b");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final class Node {
         final MemberAddress address;
@@ -79,7 +79,7 @@ class InterNodeTlsTest {
             for (Map.Entry<String, String> each : Map.of(
                             "CA", bundle, "CERTIFICATE", own.getCertificatePEM(), "KEY", own.getPrivateKeyPEM())
                     .entrySet()) {
-                Path file = Files.writeString(folder.resolve(address.name() + each.getKey()), each.getValue());
+                Path file = Files.writeString(directory.resolve(address.name() + each.getKey()), each.getValue());
                 settings.put("LEVERET_TLS_" + each.getKey(), file.toString());
             }
             settings.putAll(Map.of("LEVERET_TLS_CLUSTER", "true", "LEVERET_TLS_PORT", String.valueOf(tlsPort)));
@@ -91,7 +91,8 @@ class InterNodeTlsTest {
             settings.putIfAbsent("LEVERET_INITIAL_MEMBERS", a.address + "," + b.address);
             settings.put("LEVERET_AMQP_PORT", String.valueOf(amqpPort));
             settings.put("LEVERET_METRICS_PORT", "none");
-            settings.put("LEVERET_DATA", folder.resolve(address.name().value()).toString());
+            settings.put(
+                    "LEVERET_DATA", directory.resolve(address.name().value()).toString());
             served = new NodeServer(NodeConfig.fromEnvironment(settings));
             booted = CompletableFuture.runAsync(served::boot, threads);
         }
@@ -256,7 +257,7 @@ class InterNodeTlsTest {
 
     @Test
     void aNodeWithAStandbyTakesANewSecretToo() throws Exception {
-        Files.createDirectory(folder.resolve("a"));
+        Files.createDirectory(directory.resolve("a"));
         a.settings.putAll(Map.of("LEVERET_STANDBY", "true", "LEVERET_INITIAL_MEMBERS", a.address.toString()));
         a.start();
         assertThat(a.publish()).isOne();

@@ -23,7 +23,7 @@ public final class LoggedErrors extends AppenderBase<ILoggingEvent> implements E
     /** For each fixture that starts nodes. */
     public static void watch() {
         if (ErrorLines.watch(ALL)) {
-            ALL.newErrors(); // those of earlier classes without a cluster
+            ALL.readNewErrors(); // those of earlier classes without a cluster
         }
         ALL.start();
         ((Logger) LoggerFactory.getLogger("io.leveret")).addAppender(ALL);
@@ -37,7 +37,7 @@ public final class LoggedErrors extends AppenderBase<ILoggingEvent> implements E
     }
 
     @Override
-    public synchronized List<String> newErrors() {
+    public synchronized List<String> readNewErrors() {
         List<String> taken = List.copyOf(lines);
         lines.clear();
         return taken;

@@ -20,13 +20,13 @@ class RunNodeTest {
     private static final String PRINT_OPTIONS = "echo \"$@\"";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private record Result(int status, String out, String err) {}
 
     /** The home of a Java whose program is this command. */
     private Path java(String version, String command) throws IOException {
-        Path home = folder.resolve("java " + version);
+        Path home = directory.resolve("java " + version);
         Path java = Files.createDirectories(home.resolve("bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\n" + command + "\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -39,8 +39,8 @@ class RunNodeTest {
         builder.environment().clear();
         builder.environment().putAll(given);
         builder.environment().put("PATH", inPath.resolve("bin") + ":" + System.getenv("PATH"));
-        builder.environment().put("LEVERET_CTL_LIB", folder.toString());
-        Files.createDirectories(folder.resolve("lib"));
+        builder.environment().put("LEVERET_CTL_LIB", directory.toString());
+        Files.createDirectories(directory.resolve("lib"));
         Process process = builder.start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         String err = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -84,11 +84,11 @@ class RunNodeTest {
     @ParameterizedTest
     @ValueSource(strings = {"run-node", "run-admin"})
     void onlyTheOwnerMayReadTheData(String script) throws IOException, InterruptedException {
-        Path java = java("17", "touch '" + folder + "/data' && mkdir '" + folder + "/inner'");
+        Path java = java("17", "touch '" + directory + "/data' && mkdir '" + directory + "/inner'");
         assertThat(run(script, java, Map.of())).isEqualTo(new Result(0, "", ""));
-        assertThat(Files.getPosixFilePermissions(folder.resolve("data")))
+        assertThat(Files.getPosixFilePermissions(directory.resolve("data")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThat(Files.getPosixFilePermissions(folder.resolve("inner")))
+        assertThat(Files.getPosixFilePermissions(directory.resolve("inner")))
                 .isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }
 
@@ -180,11 +180,11 @@ class RunNodeTest {
     @CsvSource({"run-node, aot, -XX:AOTCache=", "run-admin, jsa, -XX:SharedArchiveFile="})
     void aCacheHoldsForOneJavaAndOneJar(String script, String kind, String option)
             throws IOException, InterruptedException {
-        Path jar = Files.createFile(folder.resolve("a.jar"));
-        Path cache = Files.createFile(folder.resolve("a." + kind));
+        Path jar = Files.createFile(directory.resolve("a.jar"));
+        Path cache = Files.createFile(directory.resolve("a." + kind));
         Files.setLastModifiedTime(jar, FileTime.fromMillis(2_000_000));
         Files.setLastModifiedTime(
-                Files.writeString(folder.resolve("a.stamp"), "25.0.3\n"), FileTime.fromMillis(2_000_000));
+                Files.writeString(directory.resolve("a.stamp"), "25.0.3\n"), FileTime.fromMillis(2_000_000));
         Map<String, String> given = Map.of("LEVERET_JAR", jar.toString());
         Path same = java("25.0.3", PRINT_OPTIONS);
         assertThat(run(script, same, given).out()).contains(option + cache.toRealPath());

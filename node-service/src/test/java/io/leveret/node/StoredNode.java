@@ -63,7 +63,7 @@ public final class StoredNode {
     }
 
     public DataUpgrade upgrade() {
-        return ComponentSettings.upgrade(config());
+        return ComponentSettings.dataUpgrade(config());
     }
 
     /** Starts the node, lets a client work, and stops it. */
@@ -94,11 +94,11 @@ public final class StoredNode {
     }
 
     /** Unpacks a file of {@code golden}. */
-    public static void unpack(String name, Path folder) throws IOException {
+    public static void unpack(String name, Path directory) throws IOException {
         try (var zip =
                 new ZipInputStream(Objects.requireNonNull(StoredNode.class.getResourceAsStream("/golden/" + name)))) {
             for (ZipEntry each = zip.getNextEntry(); each != null; each = zip.getNextEntry()) {
-                Path file = folder.resolve(each.getName());
+                Path file = directory.resolve(each.getName());
                 Files.createDirectories(file.getParent());
                 Files.copy(zip, file);
             }
@@ -106,19 +106,19 @@ public final class StoredNode {
     }
 
     /** A hash of each file in a folder but the lock, by its path in there. */
-    public static Map<String, Integer> files(Path folder) throws IOException {
+    public static Map<String, Integer> files(Path directory) throws IOException {
         Map<String, Integer> files = new TreeMap<>();
-        for (Path each : FileTree.list(folder)) {
+        for (Path each : FileTree.list(directory)) {
             if (Files.isRegularFile(each) && !each.endsWith("lock")) {
-                files.put(folder.relativize(each).toString(), Arrays.hashCode(Files.readAllBytes(each)));
+                files.put(directory.relativize(each).toString(), Arrays.hashCode(Files.readAllBytes(each)));
             }
         }
         return files;
     }
 
     /** The last file below a folder whose name matches. */
-    public static Path last(Path folder, String pattern) throws IOException {
-        return FileTree.list(folder).stream()
+    public static Path last(Path directory, String pattern) throws IOException {
+        return FileTree.list(directory).stream()
                 .filter(each -> each.getFileName().toString().matches(pattern))
                 .max(Path::compareTo)
                 .orElseThrow();

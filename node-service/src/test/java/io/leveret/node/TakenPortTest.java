@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class TakenPortTest {
     @Test
-    void aNodeStartsWithoutItsStompPortAndDoesNotListIt(@TempDir Path folder) throws Exception {
+    void aNodeStartsWithoutItsStompPortAndDoesNotListIt(@TempDir Path directory) throws Exception {
         Iterator<Integer> ports = FreePorts.choose(6).iterator();
         MemberAddress address = new MemberAddress(
                 new NodeName("a"), "127.0.0.1", ports.next(), ports.next(), ports.next(), ports.next());
@@ -30,7 +30,7 @@ class TakenPortTest {
                     Map.entry("LEVERET_SECRET", ControlFixture.SECRET),
                     Map.entry("LEVERET_NODE_NAME", "a"),
                     Map.entry("LEVERET_INITIAL_MEMBERS", address.toString()),
-                    Map.entry("LEVERET_DATA", folder.toString()),
+                    Map.entry("LEVERET_DATA", directory.toString()),
                     Map.entry("LEVERET_BIND", "127.0.0.1"),
                     Map.entry("LEVERET_METRICS_PORT", "none"),
                     Map.entry("LEVERET_AMQP_PORT", ports.next().toString()),

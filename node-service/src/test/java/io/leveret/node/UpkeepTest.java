@@ -47,7 +47,7 @@ class UpkeepTest {
     private static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static Node a;
     private static Node b;
@@ -74,7 +74,7 @@ class UpkeepTest {
                     "LEVERET_METRICS_PORT",
                     String.valueOf(ports.next()),
                     "LEVERET_DATA",
-                    folder.resolve(name).toString())));
+                    directory.resolve(name).toString())));
         }
 
         HttpResponse<String> send(String method, String target, String body, String user) throws Exception {

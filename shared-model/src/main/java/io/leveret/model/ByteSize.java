@@ -35,13 +35,13 @@ public final class ByteSize {
      * The number of bytes; nothing when the text is not a size, or is too large. Units may be in upper or lower case.
      */
     public static OptionalLong parse(String text) {
-        Matcher amount = AMOUNT.matcher(text);
-        Long unit = amount.matches() ? UNITS.get(amount.group(2).toLowerCase(Locale.ROOT)) : null;
+        Matcher matcher = AMOUNT.matcher(text);
+        Long unit = matcher.matches() ? UNITS.get(matcher.group(2).toLowerCase(Locale.ROOT)) : null;
         if (unit == null) {
             return OptionalLong.empty();
         }
         try {
-            return OptionalLong.of(Math.multiplyExact(Long.parseLong(amount.group(1)), unit));
+            return OptionalLong.of(Math.multiplyExact(Long.parseLong(matcher.group(1)), unit));
         } catch (ArithmeticException tooLarge) {
             return OptionalLong.empty();
         }

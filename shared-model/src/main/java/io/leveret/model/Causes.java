@@ -31,29 +31,29 @@ public final class Causes {
     private Causes() {}
 
     /** The cause in standard terms, such as {@code /etc/secret: permission denied}. */
-    public static String describe(Throwable thrown) {
-        Throwable cause = unwrap(thrown);
+    public static String describe(Throwable error) {
+        Throwable cause = unwrap(error);
         String message = cause.getMessage();
-        if (cause instanceof FileSystemException file && file.getReason() == null) {
-            return message + ": " + reason(file);
+        if (cause instanceof FileSystemException fileError && fileError.getReason() == null) {
+            return message + ": " + reason(fileError);
         } else if (cause instanceof UnknownHostException) {
             return "cannot resolve host " + message;
         } else if (cause instanceof CharacterCodingException) {
             return "invalid UTF-8";
         }
-        return message == null ? byClass(cause) : message;
+        return message == null ? describeByClass(cause) : message;
     }
 
     /** Such as {@code cannot read /etc/secret: permission denied}. */
-    public static String cannotRead(Object path, Throwable thrown) {
+    public static String cannotRead(Object path, Throwable error) {
         return "cannot read " + path + ": "
-                + (unwrap(thrown) instanceof FileSystemException file ? reason(file) : describe(thrown));
+                + (unwrap(error) instanceof FileSystemException fileError ? reason(fileError) : describe(error));
     }
 
     /** Such as {@code request to rabbit@mq2 timed out after 5 s}. */
-    public static String timedOut(String what, Duration timeout) {
+    public static String timedOut(String operation, Duration timeout) {
         long millis = timeout.toMillis();
-        return what + " timed out after "
+        return operation + " timed out after "
                 + (millis % MILLIS_PER_SECOND == 0 ? timeout.toSeconds() + " s" : millis + " ms");
     }
 
@@ -63,8 +63,8 @@ public final class Causes {
      * @param target a node or an address, without credentials
      * @param timeout that of the response, not of connecting
      */
-    public static String requestFailed(Object target, Duration timeout, Throwable thrown) {
-        Throwable cause = unwrap(thrown);
+    public static String requestFailed(Object target, Duration timeout, Throwable error) {
+        Throwable cause = unwrap(error);
         if (cause instanceof HttpConnectTimeoutException) {
             return "cannot connect to " + target + ": connection timed out";
         } else if (cause instanceof ConnectException) {
@@ -76,12 +76,12 @@ public final class Causes {
     }
 
     /** The exception inside those that only carry it out of a stage or a lambda. */
-    public static Throwable unwrap(Throwable thrown) {
-        Throwable inner = thrown.getCause();
-        boolean isCarrier = thrown instanceof CompletionException
-                || thrown instanceof ExecutionException
-                || thrown instanceof UncheckedIOException;
-        return isCarrier && inner != null ? unwrap(inner) : thrown;
+    public static Throwable unwrap(Throwable error) {
+        Throwable inner = error.getCause();
+        boolean isWrapper = error instanceof CompletionException
+                || error instanceof ExecutionException
+                || error instanceof UncheckedIOException;
+        return isWrapper && inner != null ? unwrap(inner) : error;
     }
 
     private static boolean isTimeout(Throwable cause) {
@@ -90,7 +90,7 @@ public final class Causes {
                 || cause instanceof HttpTimeoutException;
     }
 
-    private static String byClass(Throwable cause) {
+    private static String describeByClass(Throwable cause) {
         if (cause instanceof ConnectException) {
             for (Throwable inner = cause; inner != null; inner = inner.getCause()) {
                 if (inner instanceof UnresolvedAddressException) {
@@ -109,20 +109,20 @@ public final class Causes {
         return cause.getClass().getSimpleName();
     }
 
-    private static String reason(FileSystemException file) {
-        if (file.getReason() != null) {
-            return file.getReason();
-        } else if (file instanceof NoSuchFileException) {
+    private static String reason(FileSystemException fileError) {
+        if (fileError.getReason() != null) {
+            return fileError.getReason();
+        } else if (fileError instanceof NoSuchFileException) {
             return "no such file or directory";
-        } else if (file instanceof AccessDeniedException) {
+        } else if (fileError instanceof AccessDeniedException) {
             return "permission denied";
-        } else if (file instanceof FileAlreadyExistsException) {
+        } else if (fileError instanceof FileAlreadyExistsException) {
             return "file exists";
-        } else if (file instanceof NotDirectoryException) {
+        } else if (fileError instanceof NotDirectoryException) {
             return "not a directory";
-        } else if (file instanceof DirectoryNotEmptyException) {
+        } else if (fileError instanceof DirectoryNotEmptyException) {
             return "directory not empty";
         }
-        return file.getClass().getSimpleName();
+        return fileError.getClass().getSimpleName();
     }
 }

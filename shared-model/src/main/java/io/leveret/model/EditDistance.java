@@ -5,20 +5,20 @@ public final class EditDistance {
     private EditDistance() {}
 
     /** How many letters must be added, deleted or replaced to make one text of the other. */
-    public static int between(String one, String other) {
-        int[] row = new int[other.length() + 1];
+    public static int between(String first, String second) {
+        int[] row = new int[second.length() + 1];
         for (int i = 0; i < row.length; i++) {
             row[i] = i;
         }
-        for (int i = 1; i <= one.length(); i++) {
+        for (int i = 1; i <= first.length(); i++) {
             int diagonal = row[0];
             row[0] = i;
             for (int j = 1; j < row.length; j++) {
-                int replaced = diagonal + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
+                int substitutionCost = diagonal + (first.charAt(i - 1) == second.charAt(j - 1) ? 0 : 1);
                 diagonal = row[j];
-                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
+                row[j] = Math.min(substitutionCost, Math.min(row[j], row[j - 1]) + 1);
             }
         }
-        return row[other.length()];
+        return row[second.length()];
     }
 }

@@ -5,7 +5,7 @@ public final class Majority {
     private Majority() {}
 
     /** The smallest majority among so many. */
-    public static int of(int all) {
-        return all / 2 + 1;
+    public static int of(int total) {
+        return total / 2 + 1;
     }
 }

@@ -18,7 +18,7 @@ public record MemberAddress(
     private static final int HAZELCAST_PORT = 5_701;
     private static final int RAFT_PORT = 25_681;
 
-    private static final int PARTS = 5;
+    private static final int FIELD_COUNT = 5;
     /** A colon that is not part of an IPv6 address in brackets. */
     private static final Pattern COLON = Pattern.compile(":(?![^\\[]*\\])");
 
@@ -28,13 +28,13 @@ public record MemberAddress(
      * @throws IllegalArgumentException when the text has another form
      */
     public static MemberAddress parse(String text) {
-        int equals = text.indexOf('=');
-        String[] parts = COLON.split(text.substring(equals + 1).strip(), -1);
-        if (equals < 1 || parts[0].isEmpty() || (parts.length != 1 && parts.length != PARTS)) {
+        int equalsIndex = text.indexOf('=');
+        String[] parts = COLON.split(text.substring(equalsIndex + 1).strip(), -1);
+        if (equalsIndex < 1 || parts[0].isEmpty() || (parts.length != 1 && parts.length != FIELD_COUNT)) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not name=host or name=host:link:hazelcast:raft:control");
         }
-        NodeName name = new NodeName(text.substring(0, equals).strip());
+        NodeName name = new NodeName(text.substring(0, equalsIndex).strip());
         return parts.length == 1
                 ? new MemberAddress(name, parts[0], LINK_PORT, HAZELCAST_PORT, RAFT_PORT, CONTROL_PORT)
                 : new MemberAddress(

@@ -4,10 +4,10 @@ package io.leveret.model;
 final class Names {
     private Names() {}
 
-    static void check(String what, String value, boolean mayBeEmpty) {
+    static void check(String label, String value, boolean mayBeEmpty) {
         if (value.isEmpty() && !mayBeEmpty) {
-            throw new IllegalArgumentException(what + " must not be empty");
+            throw new IllegalArgumentException(label + " must not be empty");
         }
-        ShortString.checked(what, value);
+        ShortString.checked(label, value);
     }
 }

@@ -37,13 +37,13 @@ public final class Networks {
         networks = Stream.of(list.split(",", -1))
                 .map(String::strip)
                 .filter(entry -> !entry.isEmpty())
-                .map(entry -> network(entry)
+                .map(entry -> parseNetwork(entry)
                         .orElseThrow(() -> new IllegalArgumentException(
                                 "'" + entry + "' is neither an IP address nor a network such as 10.0.0.0/8")))
                 .toList();
     }
 
-    private static Optional<Network> network(String entry) {
+    private static Optional<Network> parseNetwork(String entry) {
         String[] parts = entry.split("/", 2);
         return address(parts[0])
                 .filter(base -> parts.length == 1 || parts[1].matches("[0-9]{1,3}"))

@@ -17,8 +17,8 @@ public final class PercentEncoding {
         StringBuilder path = new StringBuilder();
         for (String segment : segments) {
             // These two would otherwise be steps in the path.
-            boolean isDots = segment.equals(".") || segment.equals("..");
-            path.append('/').append(isDots ? segment.replace(".", "%2E") : encode(segment));
+            boolean isDotSegment = segment.equals(".") || segment.equals("..");
+            path.append('/').append(isDotSegment ? segment.replace(".", "%2E") : encode(segment));
         }
         return path.toString();
     }

@@ -23,19 +23,19 @@ public final class SaltedHash {
     /** The hash with SHA-256. */
     public static String of(byte[] password, byte[] salt) {
         byte[] digest = digest("SHA-256", salt, password);
-        byte[] both = Arrays.copyOf(salt, salt.length + digest.length);
-        System.arraycopy(digest, 0, both, salt.length, digest.length);
-        return Base64.getEncoder().encodeToString(both);
+        byte[] saltAndDigest = Arrays.copyOf(salt, salt.length + digest.length);
+        System.arraycopy(digest, 0, saltAndDigest, salt.length, digest.length);
+        return Base64.getEncoder().encodeToString(saltAndDigest);
     }
 
-    /** @param name of an algorithm of Java */
-    public static byte[] digest(String name, byte[] salt, byte[] password) {
+    /** @param algorithm of an algorithm of Java */
+    public static byte[] digest(String algorithm, byte[] salt, byte[] password) {
         try {
-            MessageDigest digest = MessageDigest.getInstance(name);
+            MessageDigest digest = MessageDigest.getInstance(algorithm);
             digest.update(salt);
             return digest.digest(password);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has " + name, e);
+            throw new IllegalStateException("every Java has " + algorithm, e);
         }
     }
 }

@@ -16,11 +16,11 @@ public final class Values {
         return number("port", text, 1, PORT_MAX);
     }
 
-    /** @throws IllegalArgumentException when the text is not a whole number from {@code least} to {@code most} */
-    public static int number(String kind, String text, int least, int most) {
+    /** @throws IllegalArgumentException when the text is not a whole number from {@code min} to {@code max} */
+    public static int number(String kind, String text, int min, int max) {
         String digits = text.strip();
-        if (!digits.matches("[+-]?[0-9]{1,18}") || Long.parseLong(digits) < least || Long.parseLong(digits) > most) {
-            throw new IllegalArgumentException(invalid(kind, text, least + " to " + most));
+        if (!digits.matches("[+-]?[0-9]{1,18}") || Long.parseLong(digits) < min || Long.parseLong(digits) > max) {
+            throw new IllegalArgumentException(invalid(kind, text, min + " to " + max));
         }
         return Integer.parseInt(digits);
     }

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CausesTest {
     @Test
-    void aFileErrorHasItsPathOnceAndItsReason(@TempDir Path folder) throws IOException {
-        Path file = folder.resolve("secret");
+    void aFileErrorHasItsPathOnceAndItsReason(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("secret");
         Throwable missing = catchThrowable(() -> Files.readString(file));
         assertThat(Causes.describe(missing)).isEqualTo(file + ": no such file or directory");
         assertThat(Causes.cannotRead(file, missing)).isEqualTo("cannot read " + file + ": no such file or directory");

@@ -22,28 +22,28 @@ import org.junit.jupiter.api.extension.InvocationInterceptor;
  */
 public final class ErrorLines
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, InvocationInterceptor {
-    private static final int SHOWN_MAX = 10;
+    private static final int MAX_REPORTED_LINES = 10;
     private static final ThreadLocal<Set<Log>> LOGS = ThreadLocal.withInitial(LinkedHashSet::new);
     /** A list for each open scope: the class, its running test, and a dynamic test within that. */
     private static final ThreadLocal<Deque<List<Pattern>>> EXPECTED = ThreadLocal.withInitial(ArrayDeque::new);
 
     public interface Log {
         /** The ERROR lines since the last call. */
-        List<String> newErrors();
+        List<String> readNewErrors();
     }
 
     /** Checks this log after each test, until the end of the test class. Returns false if it was watched already. */
     public static boolean watch(Log log) {
-        scope();
+        currentScope();
         return LOGS.get().add(log);
     }
 
     /** Allows lines that contain one of these regular expressions: in this test or, from {@code @BeforeAll}, in its class. */
     public static void expect(String... patterns) {
-        Stream.of(patterns).map(Pattern::compile).forEach(scope()::add);
+        Stream.of(patterns).map(Pattern::compile).forEach(currentScope()::add);
     }
 
-    private static List<Pattern> scope() {
+    private static List<Pattern> currentScope() {
         if (EXPECTED.get().isEmpty()) {
             throw new IllegalStateException("call this on the thread of a test, in a module that registers ErrorLines");
         }
@@ -52,18 +52,19 @@ public final class ErrorLines
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        open();
+        openScope();
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        open();
+        openScope();
     }
 
     @Override
-    public void interceptDynamicTest(Invocation<Void> test, DynamicTestInvocationContext call, ExtensionContext context)
+    public void interceptDynamicTest(
+            Invocation<Void> test, DynamicTestInvocationContext invocationContext, ExtensionContext context)
             throws Throwable {
-        AutoCloseable scope = open();
+        AutoCloseable scope = openScope();
         try (scope) {
             test.proceed();
         }
@@ -79,7 +80,7 @@ public final class ErrorLines
         checkAndClose();
     }
 
-    private static AutoCloseable open() {
+    private static AutoCloseable openScope() {
         EXPECTED.get().addLast(new ArrayList<>());
         return ErrorLines::checkAndClose;
     }
@@ -92,7 +93,7 @@ public final class ErrorLines
             LOGS.remove();
         }
         List<String> unexpected = logs.stream()
-                .flatMap(log -> log.newErrors().stream())
+                .flatMap(log -> log.readNewErrors().stream())
                 .filter(line ->
                         expected.stream().noneMatch(each -> each.matcher(line).find()))
                 .toList();
@@ -100,7 +101,7 @@ public final class ErrorLines
             throw new AssertionError("%d unexpected ERROR lines. If the test causes them, call ErrorLines.expect:%n%s"
                     .formatted(
                             unexpected.size(),
-                            String.join("\n", unexpected.subList(0, Math.min(SHOWN_MAX, unexpected.size())))));
+                            String.join("\n", unexpected.subList(0, Math.min(MAX_REPORTED_LINES, unexpected.size())))));
         }
     }
 }

@@ -12,16 +12,16 @@ import java.util.List;
  * takes one either. Any thread.
  */
 public final class FreePorts implements AutoCloseable {
-    static final int PER_RANGE = 250;
-    private static final int FROM = 8_250;
+    static final int PORTS_PER_RANGE = 250;
+    private static final int FIRST_PORT = 8_250;
     /** Below the default inter-node ports, and those of the JUnit extension. */
-    private static final int UNTIL = 25_000;
+    private static final int PORT_LIMIT = 25_000;
     /** This range has the default ports of the management UI and of the metrics. */
-    private static final int RESERVED = 15_500;
+    private static final int RESERVED_RANGE_START = 15_500;
     /** After these, ports are reused. A run of all system tests, in which killed nodes keep their ports, needs fewer. */
-    private static final int RANGES_MAX = 10;
+    private static final int MAX_RANGES = 10;
 
-    private static final FreePorts OWN = new FreePorts();
+    private static final FreePorts INSTANCE = new FreePorts();
 
     private final List<ServerSocket> claims = new ArrayList<>();
     private int position;
@@ -30,20 +30,20 @@ public final class FreePorts implements AutoCloseable {
 
     /** Returns different ports of the loopback address on which no server listens. */
     public static List<Integer> choose(int count) {
-        return OWN.next(count);
+        return INSTANCE.next(count);
     }
 
     synchronized List<Integer> next(int count) {
         List<Integer> chosen = new ArrayList<>();
-        for (int tries = 0; chosen.size() < count; tries++) {
-            if (tries == RANGES_MAX * PER_RANGE) {
+        for (int attempts = 0; chosen.size() < count; attempts++) {
+            if (attempts == MAX_RANGES * PORTS_PER_RANGE) {
                 throw new IllegalStateException("fewer than " + count + " of the claimed ports are free");
             }
-            if (position / PER_RANGE == claims.size()) {
+            if (position / PORTS_PER_RANGE == claims.size()) {
                 claims.add(claimRange());
             }
-            int port = claims.get(position / PER_RANGE).getLocalPort() + position % PER_RANGE;
-            position = (position + 1) % (RANGES_MAX * PER_RANGE);
+            int port = claims.get(position / PORTS_PER_RANGE).getLocalPort() + position % PORTS_PER_RANGE;
+            position = (position + 1) % (MAX_RANGES * PORTS_PER_RANGE);
             if (isFree(port)) {
                 chosen.add(port);
             }
@@ -59,23 +59,24 @@ public final class FreePorts implements AutoCloseable {
     }
 
     private static ServerSocket claimRange() {
-        IOException last = null;
-        for (int first = FROM; first < UNTIL; first += PER_RANGE) {
+        IOException lastFailure = null;
+        for (int firstPort = FIRST_PORT; firstPort < PORT_LIMIT; firstPort += PORTS_PER_RANGE) {
             try {
-                if (first != RESERVED) {
-                    return listen(first);
+                if (firstPort != RESERVED_RANGE_START) {
+                    return listen(firstPort);
                 }
-            } catch (IOException claimed) {
-                last = claimed;
+            } catch (IOException e) {
+                lastFailure = e;
             }
         }
-        throw new IllegalStateException("other processes have all port ranges from " + FROM + " to " + UNTIL, last);
+        throw new IllegalStateException(
+                "other processes have all port ranges from " + FIRST_PORT + " to " + PORT_LIMIT, lastFailure);
     }
 
     private static boolean isFree(int port) {
         try (ServerSocket socket = listen(port)) {
             return socket.isBound();
-        } catch (IOException taken) {
+        } catch (IOException e) {
             return false;
         }
     }

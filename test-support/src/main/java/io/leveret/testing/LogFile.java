@@ -23,7 +23,7 @@ public final class LogFile implements ErrorLines.Log {
     }
 
     @Override
-    public List<String> newErrors() {
+    public List<String> readNewErrors() {
         if (!Files.exists(file)) {
             return List.of();
         }
@@ -31,14 +31,14 @@ public final class LogFile implements ErrorLines.Log {
             if (log.length() < position) {
                 position = 0; // rotated
             }
-            byte[] added = new byte[Math.toIntExact(log.length() - position)];
+            byte[] newBytes = new byte[Math.toIntExact(log.length() - position)];
             log.seek(position);
-            log.readFully(added);
-            String text = new String(added, StandardCharsets.ISO_8859_1);
+            log.readFully(newBytes);
+            String text = new String(newBytes, StandardCharsets.ISO_8859_1);
             // An incomplete last line is read again next time.
             int end = text.lastIndexOf('\n') + 1;
             position += end;
-            return ERROR.matcher(new String(added, 0, end, StandardCharsets.UTF_8))
+            return ERROR.matcher(new String(newBytes, 0, end, StandardCharsets.UTF_8))
                     .results()
                     .map(error -> file + ": " + error.group().replace('\n', ' '))
                     .toList();

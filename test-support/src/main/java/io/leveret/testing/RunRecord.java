@@ -20,20 +20,20 @@ import org.junit.platform.launcher.TestIdentifier;
  * {@code target}, for the summary of {@code .ci/run}. Any thread.
  */
 public final class RunRecord implements TestExecutionListener {
-    private final Map<TestIdentifier, Long> started = new ConcurrentHashMap<>();
+    private final Map<TestIdentifier, Long> startTimes = new ConcurrentHashMap<>();
 
     @Override
     public void executionStarted(TestIdentifier test) {
-        started.put(test, System.nanoTime());
+        startTimes.put(test, System.nanoTime());
     }
 
     @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-        Long start = started.remove(test);
+        Long start = startTimes.remove(test);
         TestSource source = test.getSource().orElse(null);
         Class<?> testClass;
-        if (source instanceof ClassSource whole && start != null) {
-            testClass = whole.getJavaClass();
+        if (source instanceof ClassSource classSource && start != null) {
+            testClass = classSource.getJavaClass();
             long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
             append("test-times.txt", "%5d s  %s".formatted(seconds, testClass.getSimpleName()));
         } else if (source instanceof MethodSource method) {
@@ -42,26 +42,26 @@ public final class RunRecord implements TestExecutionListener {
             return;
         }
         if (result.getStatus() == TestExecutionResult.Status.FAILED) {
-            String command = command(testClass.getNestHost(), test.getDisplayName());
+            String command = rerunCommand(testClass.getNestHost(), test.getDisplayName());
             System.err.println("repeat: " + command);
             append("test-failures.txt", command);
         }
     }
 
     /** The command that runs a class again. A title that ends in options, as that of a fault does, narrows it. */
-    public static String command(Class<?> testClass, String title) {
+    public static String rerunCommand(Class<?> testClass, String title) {
         String name = testClass.getSimpleName();
         String selection = name.endsWith("IT")
                 ? "verify -Dit.test=" + name
                 : "-pl %s -am verify -Dsurefire.failIfNoSpecifiedTests=false -Dtest=%s"
                         .formatted(Path.of("").toAbsolutePath().getFileName(), name);
-        int options = title.indexOf(" -D");
+        int optionsIndex = title.indexOf(" -D");
         return "mvn -Pquick %s -D%s=%d%s"
                 .formatted(
                         selection,
                         SourceHash.PROPERTY,
                         SourceHash.value(),
-                        options < 0 ? "" : title.substring(options));
+                        optionsIndex < 0 ? "" : title.substring(optionsIndex));
     }
 
     private static void append(String file, String line) {

@@ -12,7 +12,7 @@ public final class SourceHash {
     static final String PROPERTY = "source.hash";
 
     private static final long VALUE =
-            System.getProperty(PROPERTY) == null ? ofIndex() : Long.parseLong(System.getProperty(PROPERTY));
+            System.getProperty(PROPERTY) == null ? hashGitIndex() : Long.parseLong(System.getProperty(PROPERTY));
 
     private SourceHash() {}
 
@@ -21,7 +21,7 @@ public final class SourceHash {
         return VALUE;
     }
 
-    private static long ofIndex() {
+    private static long hashGitIndex() {
         try {
             Process git = new ProcessBuilder(
                             "git", "ls-files", "-z", "--stage", "--full-name", "--", ":/*/src/*", ":/bin")
@@ -30,7 +30,7 @@ public final class SourceHash {
             CRC32 hash = new CRC32();
             hash.update(git.getInputStream().readAllBytes());
             return hash.getValue();
-        } catch (IOException noGit) {
+        } catch (IOException e) {
             return 0;
         }
     }

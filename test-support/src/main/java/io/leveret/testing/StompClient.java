@@ -54,7 +54,7 @@ public final class StompClient implements AutoCloseable {
 
     /** Logs in with STOMP 1.2, unless the headers name other versions. */
     public StompClient connect(String... headers) throws IOException {
-        send("CONNECT", "", with(headers, "accept-version:1.2"));
+        send("CONNECT", "", append(headers, "accept-version:1.2"));
         expect("CONNECTED");
         return this;
     }
@@ -65,7 +65,7 @@ public final class StompClient implements AutoCloseable {
 
     public void send(String command, byte[] body, String... headers) throws IOException {
         ByteArrayOutputStream frame = new ByteArrayOutputStream();
-        frame.writeBytes((command + "\n" + String.join("\n", with(headers, "\n"))).getBytes(StandardCharsets.UTF_8));
+        frame.writeBytes((command + "\n" + String.join("\n", append(headers, "\n"))).getBytes(StandardCharsets.UTF_8));
         frame.writeBytes(body);
         frame.write(0);
         frame.writeTo(socket.getOutputStream());
@@ -77,14 +77,14 @@ public final class StompClient implements AutoCloseable {
 
     /** Sends a frame, and waits for its RECEIPT, which must be the next frame. */
     public void call(String command, String body, String... headers) throws IOException {
-        send(command, body, with(headers, "receipt:call"));
+        send(command, body, append(headers, "receipt:call"));
         expect("RECEIPT");
     }
 
-    private static String[] with(String[] headers, String last) {
-        String[] all = Arrays.copyOf(headers, headers.length + 1);
-        all[headers.length] = last;
-        return all;
+    private static String[] append(String[] headers, String extraHeader) {
+        String[] result = Arrays.copyOf(headers, headers.length + 1);
+        result[headers.length] = extraHeader;
+        return result;
     }
 
     public Frame expect(String command) throws IOException {
@@ -104,29 +104,29 @@ public final class StompClient implements AutoCloseable {
         try {
             String command = "";
             while (command.isEmpty()) {
-                command = line();
+                command = readLine();
             }
             Map<String, String> headers = new LinkedHashMap<>();
-            for (String line = line(); !line.isEmpty(); line = line()) {
+            for (String line = readLine(); !line.isEmpty(); line = readLine()) {
                 String[] parts = line.split(":", 2);
                 headers.putIfAbsent(parts[0], parts[1]);
             }
             ByteArrayOutputStream body = new ByteArrayOutputStream();
             body.writeBytes(in.readNBytes(Integer.parseInt(headers.getOrDefault("content-length", "0"))));
-            body.writeBytes(upTo(0));
+            body.writeBytes(readUntil(0));
             return new Frame(command, headers, body.toByteArray());
         } catch (EOFException e) {
             return new Frame(CLOSED, Map.of(), new byte[0]);
         }
     }
 
-    private String line() throws IOException {
-        return new String(upTo('\n'), StandardCharsets.UTF_8);
+    private String readLine() throws IOException {
+        return new String(readUntil('\n'), StandardCharsets.UTF_8);
     }
 
-    private byte[] upTo(int end) throws IOException {
+    private byte[] readUntil(int terminator) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        for (int next = in.read(); next != end; next = in.read()) {
+        for (int next = in.read(); next != terminator; next = in.read()) {
             if (next < 0) {
                 throw new EOFException();
             }

@@ -24,12 +24,12 @@ public final class TestPlan {
     private final Selection selection;
 
     /** @param test a class, or {@code Class#case} for one of its methods or faults */
-    record Row(String part, String slice, String test, List<String> needs) {}
+    record Row(String part, String slice, String test, List<String> prerequisites) {}
 
     private record Selection(String title, Predicate<Row> includes) {}
 
     TestPlan(Properties properties, LongSupplier hash) {
-        rows = rows();
+        rows = loadRows();
         selection = select(properties, hash);
     }
 
@@ -41,16 +41,17 @@ public final class TestPlan {
     public static void main(String[] arguments) {
         TestPlan plan = ofThisBuild();
         System.out.println(plan.selection.title + ", source hash " + SourceHash.value());
-        plan.selected().flatMap(row -> row.needs.stream()).distinct().forEach(System.out::println);
+        plan.selected().flatMap(row -> row.prerequisites.stream()).distinct().forEach(System.out::println);
     }
 
-    static List<Row> rows() {
+    static List<Row> loadRows() {
         try (InputStream file = Objects.requireNonNull(TestPlan.class.getResourceAsStream("/test-plan.txt"))) {
             return new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
                     .map(line -> List.of(line.split(" +")))
-                    .map(words -> new Row(words.get(0), words.get(1), words.get(2), words.subList(3, words.size())))
+                    .map(columns ->
+                            new Row(columns.get(0), columns.get(1), columns.get(2), columns.subList(3, columns.size())))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -65,7 +66,7 @@ public final class TestPlan {
             return new Selection("the short tests", UNLISTED::equals);
         }
         if (tier.equals("ci")) {
-            List<String> slices = numbers(rows.stream().map(Row::slice));
+            List<String> slices = numericValues(rows.stream().map(Row::slice));
             String slice = properties.getProperty("slice", slices.get(Math.floorMod(hash.getAsLong(), slices.size())));
             return new Selection(
                     "the short tests, the core and " + title("slice", slice, slices),
@@ -74,19 +75,19 @@ public final class TestPlan {
         return part == null
                 ? new Selection("all tests", row -> true)
                 : new Selection(
-                        title("part", part, numbers(rows.stream().map(Row::part))), row -> row.part.equals(part));
+                        title("part", part, numericValues(rows.stream().map(Row::part))), row -> row.part.equals(part));
     }
 
-    private static List<String> numbers(Stream<String> column) {
+    private static List<String> numericValues(Stream<String> column) {
         return column.filter(each -> each.matches("\\d+")).distinct().toList();
     }
 
-    private static String title(String kind, String number, List<String> all) {
-        if (!all.contains(number)) {
+    private static String title(String kind, String number, List<String> validNumbers) {
+        if (!validNumbers.contains(number)) {
             throw new IllegalArgumentException(
-                    "there is no %s '%s': choose 1 to %d".formatted(kind, number, all.size()));
+                    "there is no %s '%s': choose 1 to %d".formatted(kind, number, validNumbers.size()));
         }
-        return "%s %s of %d".formatted(kind, number, all.size());
+        return "%s %s of %d".formatted(kind, number, validNumbers.size());
     }
 
     Stream<Row> selected() {
@@ -96,7 +97,7 @@ public final class TestPlan {
     /** Whether this build runs a method. Its own row counts before that of its class. */
     boolean includesMethod(String testClass, String method) {
         return selection.includes.test(
-                row(testClass + "#" + method).or(() -> row(testClass)).orElse(UNLISTED));
+                findRow(testClass + "#" + method).or(() -> findRow(testClass)).orElse(UNLISTED));
     }
 
     /** Whether this build runs a {@code @TestFactory}. If its faults have rows, one of these must be selected. */
@@ -113,10 +114,10 @@ public final class TestPlan {
     public boolean includesFault(Class<?> testClass, Enum<?> fault) {
         String test = testClass.getSimpleName() + "#" + fault.name();
         return selection.includes.test(
-                row(test).orElseThrow(() -> new IllegalStateException("add " + test + " to test-plan.txt")));
+                findRow(test).orElseThrow(() -> new IllegalStateException("add " + test + " to test-plan.txt")));
     }
 
-    private Optional<Row> row(String test) {
-        return rows.stream().filter(each -> each.test.equals(test)).findFirst();
+    private Optional<Row> findRow(String test) {
+        return rows.stream().filter(row -> row.test.equals(test)).findFirst();
     }
 }

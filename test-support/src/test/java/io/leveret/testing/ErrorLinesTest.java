@@ -16,8 +16,8 @@ class ErrorLinesTest {
     private Path log;
 
     @BeforeEach
-    void watch(@TempDir Path folder) {
-        log = folder.resolve("node.log");
+    void watch(@TempDir Path directory) {
+        log = directory.resolve("node.log");
         extension.beforeAll(null);
         ErrorLines.watch(new LogFile(log));
     }

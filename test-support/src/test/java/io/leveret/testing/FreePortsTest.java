@@ -14,9 +14,9 @@ class FreePortsTest {
         try (FreePorts one = new FreePorts();
                 FreePorts other = new FreePorts()) {
             for (FreePorts each : List.of(one, other, one, other)) {
-                given.addAll(each.next(FreePorts.PER_RANGE));
+                given.addAll(each.next(FreePorts.PORTS_PER_RANGE));
             }
         }
-        assertThat(given).hasSize(4 * FreePorts.PER_RANGE).doesNotHaveDuplicates();
+        assertThat(given).hasSize(4 * FreePorts.PORTS_PER_RANGE).doesNotHaveDuplicates();
     }
 }

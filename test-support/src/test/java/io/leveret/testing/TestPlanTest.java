@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TestPlanTest {
-    private static final List<Row> ROWS = TestPlan.rows();
+    private static final List<Row> ROWS = TestPlan.loadRows();
 
     private static TestPlan plan(long hash, Map<String, String> given) {
         Properties properties = new Properties();

@@ -37,12 +37,12 @@ class BindingApi {
     @GetMapping("/bindings")
     Object bindings(HttpServletRequest request, SignedInUser user) {
         List<BindingView> bindings = queries.list(ControlPath.of("bindings"), BindingView.class);
-        return ListQuery.whole(request).apply(VhostFilter.in(bindings, BindingView::vhost, user::maySee));
+        return ListQuery.unpaged(request).apply(VhostFilter.filter(bindings, BindingView::vhost, user::maySee));
     }
 
     @GetMapping("/bindings/{vhost}")
     Object bindings(@PathVariable String vhost, HttpServletRequest request) {
-        return ListQuery.whole(request).apply(queries.list(ControlPath.of("bindings", vhost), BindingView.class));
+        return ListQuery.unpaged(request).apply(queries.list(ControlPath.of("bindings", vhost), BindingView.class));
     }
 
     @GetMapping("/bindings/{vhost}/e/{source}/{kind:[eq]}/{destination}")
@@ -52,7 +52,7 @@ class BindingApi {
             @PathVariable String kind,
             @PathVariable String destination,
             HttpServletRequest request) {
-        return ListQuery.whole(request)
+        return ListQuery.unpaged(request)
                 .apply(queries.list(BindingMutations.path(vhost, source, kind, destination), BindingView.class));
     }
 
@@ -79,7 +79,7 @@ class BindingApi {
             HttpServletRequest request) {
         ControlPath path =
                 BindingMutations.path(vhost, source, kind, destination).plus(key);
-        return ListQuery.columns(request, ApiException.found(queries.find(path, BindingView.class)));
+        return ListQuery.selectColumns(request, ApiException.orNotFound(queries.find(path, BindingView.class)));
     }
 
     @DeleteMapping("/bindings/{vhost}/e/{source}/{kind:[eq]}/{destination}/{key}")

@@ -8,24 +8,24 @@ public final class BindingMutations {
 
     private BindingMutations() {}
 
-    /** The path of all bindings between two objects. @param letter {@code q} for a queue, {@code e} for an exchange */
-    public static ControlPath path(String vhost, String source, String letter, String destination) {
-        return ControlPath.of("bindings", vhost, "e", source, letter, destination);
+    /** The path of all bindings between two objects. @param destinationKind {@code q} for a queue, {@code e} for an exchange */
+    public static ControlPath path(String vhost, String source, String destinationKind, String destination) {
+        return ControlPath.of("bindings", vhost, "e", source, destinationKind, destination);
     }
 
     public static Mutation bind(
-            String vhost, String source, String letter, String destination, BindingDeclaration declaration) {
-        return Mutation.act(
+            String vhost, String source, String destinationKind, String destination, BindingDeclaration declaration) {
+        return Mutation.action(
                 "bind",
                 new Mutation.Subject(KIND, vhost, name(source, destination), null),
                 "POST",
-                path(vhost, source, letter, destination),
+                path(vhost, source, destinationKind, destination),
                 declaration);
     }
 
     /** @param key the binding's properties key */
-    public static Mutation unbind(String vhost, String source, String letter, String destination, String key) {
-        ControlPath path = path(vhost, source, letter, destination).plus(key);
+    public static Mutation unbind(String vhost, String source, String destinationKind, String destination, String key) {
+        ControlPath path = path(vhost, source, destinationKind, destination).plus(key);
         return Mutation.delete(KIND, vhost, name(source, destination), path);
     }
 

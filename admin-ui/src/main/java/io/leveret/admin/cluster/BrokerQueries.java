@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  */
 public interface BrokerQueries {
     /** All elements of a list. */
-    <T> List<T> list(ControlPath path, Class<T> element);
+    <T> List<T> list(ControlPath path, Class<T> elementType);
 
     /** One object. */
     <T> T get(ControlPath path, Class<T> type);
@@ -23,24 +23,24 @@ public interface BrokerQueries {
      * One object from the node of this name. No other node answers in its place.
      *
      * @param node empty for any
-     * @param responder is told the node's name, also if it refuses the request
+     * @param onResponse is told the node's name, also if it refuses the request
      */
-    <T> T getFrom(String node, ControlPath path, Class<T> type, Consumer<String> responder);
+    <T> T getFrom(String node, ControlPath path, Class<T> type, Consumer<String> onResponse);
 
     /** One object, or nothing when a node answers 404. */
     default <T> Optional<T> find(ControlPath path, Class<T> type) {
         try {
             return Optional.of(get(path, type));
-        } catch (BrokerRefusedException refused) {
-            if (refused.status() == 404) {
+        } catch (BrokerRefusedException e) {
+            if (e.status() == 404) {
                 return Optional.empty();
             }
-            throw refused;
+            throw e;
         }
     }
 
     /** Sends a query that has a body, such as the preview of a policy. */
-    <T> T ask(ControlPath path, Object body, Class<T> type);
+    <T> T query(ControlPath path, Object body, Class<T> type);
 
     /**
      * Checks a login; empty when it is refused. Only a password needs a name.
@@ -50,7 +50,7 @@ public interface BrokerQueries {
     Optional<AuthenticatedUser> authenticate(LoginKind kind, Credentials credentials);
 
     /** What an internal user may do now; empty when there is no such user. */
-    default Optional<AuthenticatedUser> rights(String user) {
+    default Optional<AuthenticatedUser> findPermissions(String user) {
         return find(ControlPath.of("users", user, "rights"), AuthenticatedUser.class);
     }
 }

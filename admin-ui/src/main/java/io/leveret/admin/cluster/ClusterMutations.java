@@ -7,25 +7,25 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterMutations {
     private ClusterMutations() {}
 
-    /** Distributes the replicas and leaders of queues evenly over the nodes. @param by {@code number} or {@code load}; null for the former */
-    public static Mutation rebalance(@Nullable String by, boolean isLeadersOnly) {
-        return Mutation.act(
+    /** Distributes the replicas and leaders of queues evenly over the nodes. @param criterion {@code number} or {@code load}; null for the former */
+    public static Mutation rebalance(@Nullable String criterion, boolean isLeadersOnly) {
+        return Mutation.action(
                 "rebalance",
                 new Mutation.Subject("queues", "", "all", null),
                 "POST",
-                rebalancePath("queues", by, isLeadersOnly),
+                rebalancePath("queues", criterion, isLeadersOnly),
                 null);
     }
 
     /** Where to read what {@link #rebalance} would do. */
-    public static ControlPath rebalancePlan(@Nullable String by, boolean isLeadersOnly) {
-        return rebalancePath("plan", by, isLeadersOnly);
+    public static ControlPath rebalancePlan(@Nullable String criterion, boolean isLeadersOnly) {
+        return rebalancePath("plan", criterion, isLeadersOnly);
     }
 
-    private static ControlPath rebalancePath(String last, @Nullable String by, boolean isLeadersOnly) {
-        ControlPath path = ControlPath.of("rebalance", last);
-        ControlPath weighed = by == null ? path : path.with("by", by);
-        return isLeadersOnly ? weighed.with("leaders-only", "true") : weighed;
+    private static ControlPath rebalancePath(String lastSegment, @Nullable String criterion, boolean isLeadersOnly) {
+        ControlPath path = ControlPath.of("rebalance", lastSegment);
+        ControlPath withCriterion = criterion == null ? path : path.with("by", criterion);
+        return isLeadersOnly ? withCriterion.with("leaders-only", "true") : withCriterion;
     }
 
     public static Mutation rename(String name) {
@@ -34,7 +34,7 @@ public final class ClusterMutations {
 
     /** Switches a feature flag on. */
     public static Mutation enableFeature(String name) {
-        return Mutation.act(
+        return Mutation.action(
                 "enable",
                 new Mutation.Subject("feature flag", "", name, null),
                 "PUT",

@@ -46,9 +46,8 @@ public record ClusterSettings(
         }
         try {
             return Files.readString(Path.of(secretFile)).strip();
-        } catch (IOException unreadable) {
-            throw new IllegalStateException(
-                    "LEVERET_SECRET_FILE: " + Causes.cannotRead(secretFile, unreadable), unreadable);
+        } catch (IOException e) {
+            throw new IllegalStateException("LEVERET_SECRET_FILE: " + Causes.cannotRead(secretFile, e), e);
         }
     }
 }

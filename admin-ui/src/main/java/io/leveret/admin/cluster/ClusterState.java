@@ -34,7 +34,7 @@ public final class ClusterState {
         this.nodes = List.copyOf(nodes);
         this.absences = Map.copyOf(absences);
         this.down = names(nodes, node -> !node.isRunning());
-        this.paused = names(nodes, node -> node.isRunning() && !serves(node));
+        this.paused = names(nodes, node -> node.isRunning() && !isServing(node));
         this.alarmed = names(nodes, ClusterState::hasAlarm);
         this.brokenLinks = nodes.stream()
                 .flatMap(node -> node.partitions().stream()
@@ -43,8 +43,8 @@ public final class ClusterState {
                 .toList();
         this.shortNames = ShortNames.of(names(nodes, node -> true));
         // After force_boot the absent nodes have no vote, so a Raft leader proves a majority that no count shows.
-        this.hasMajority = names(nodes, ClusterState::serves).size() >= Majority.of(nodes.size())
-                || nodes.stream().anyMatch(node -> node.isRaftLeader() && serves(node));
+        this.hasMajority = names(nodes, ClusterState::isServing).size() >= Majority.of(nodes.size())
+                || nodes.stream().anyMatch(node -> node.isRaftLeader() && isServing(node));
     }
 
     /** All nodes, running or not. */
@@ -88,7 +88,7 @@ public final class ClusterState {
     }
 
     /** Whether no node is down, paused or in alarm, and no link is broken. */
-    public boolean isWell() {
+    public boolean isHealthy() {
         return down.isEmpty() && paused.isEmpty() && alarmed.isEmpty() && brokenLinks.isEmpty();
     }
 
@@ -97,20 +97,18 @@ public final class ClusterState {
         return absences.get(node);
     }
 
-    private static List<String> names(List<NodeView> nodes, Predicate<NodeView> test) {
-        return nodes.stream().filter(test).map(NodeView::name).toList();
+    private static List<String> names(List<NodeView> nodes, Predicate<NodeView> filter) {
+        return nodes.stream().filter(filter).map(NodeView::name).toList();
     }
 
-    private static boolean serves(NodeView node) {
-        NodeFigures figures = node.figures();
-        return node.isRunning()
-                && !node.isPaused()
-                && (figures == null || !Boolean.TRUE.equals(figures.isDiskHanging()));
+    private static boolean isServing(NodeView node) {
+        NodeFigures stats = node.figures();
+        return node.isRunning() && !node.isPaused() && (stats == null || !Boolean.TRUE.equals(stats.isDiskHanging()));
     }
 
     private static boolean hasAlarm(NodeView node) {
-        NodeFigures figures = node.figures();
-        return figures != null
-                && (Boolean.TRUE.equals(figures.isMemoryAlarm()) || Boolean.TRUE.equals(figures.isDiskAlarm()));
+        NodeFigures stats = node.figures();
+        return stats != null
+                && (Boolean.TRUE.equals(stats.isMemoryAlarm()) || Boolean.TRUE.equals(stats.isDiskAlarm()));
     }
 }

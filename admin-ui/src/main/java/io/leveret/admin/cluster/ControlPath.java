@@ -15,10 +15,10 @@ public record ControlPath(List<String> segments, String query) {
     }
 
     /** The same path with more segments at its end. */
-    public ControlPath plus(String... more) {
-        List<String> all = new ArrayList<>(segments);
-        all.addAll(List.of(more));
-        return new ControlPath(all, query);
+    public ControlPath plus(String... extraSegments) {
+        List<String> combined = new ArrayList<>(segments);
+        combined.addAll(List.of(extraSegments));
+        return new ControlPath(combined, query);
     }
 
     /** The same path with one more query parameter. */
@@ -33,7 +33,7 @@ public record ControlPath(List<String> segments, String query) {
     }
 
     /** The same path, for which a node with many queues may use its last reading of them. */
-    public ControlPath recent() {
+    public ControlPath allowingCached() {
         return with("recent", "true");
     }
 

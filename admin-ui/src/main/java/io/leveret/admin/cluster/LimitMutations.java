@@ -6,35 +6,35 @@ import io.leveret.model.control.Value;
 public final class LimitMutations {
     private LimitMutations() {}
 
-    public static Mutation setOfVhost(String vhost, String limit, Value value) {
-        return set(limit, ofVhost(vhost, limit), ControlPath.of("vhost-limits", vhost, limit), value);
+    public static Mutation setVhostLimit(String vhost, String limit, Value value) {
+        return set(limit, vhostSubject(vhost, limit), ControlPath.of("vhost-limits", vhost, limit), value);
     }
 
-    public static Mutation clearOfVhost(String vhost, String limit) {
-        return clear(limit, ofVhost(vhost, limit), ControlPath.of("vhost-limits", vhost, limit));
+    public static Mutation clearVhostLimit(String vhost, String limit) {
+        return clear(limit, vhostSubject(vhost, limit), ControlPath.of("vhost-limits", vhost, limit));
     }
 
-    public static Mutation setOfUser(String user, String limit, Value value) {
-        return set(limit, ofUser(user, limit), ControlPath.of("user-limits", user, limit), value);
+    public static Mutation setUserLimit(String user, String limit, Value value) {
+        return set(limit, userSubject(user, limit), ControlPath.of("user-limits", user, limit), value);
     }
 
-    public static Mutation clearOfUser(String user, String limit) {
-        return clear(limit, ofUser(user, limit), ControlPath.of("user-limits", user, limit));
+    public static Mutation clearUserLimit(String user, String limit) {
+        return clear(limit, userSubject(user, limit), ControlPath.of("user-limits", user, limit));
     }
 
-    private static Mutation.Subject ofVhost(String vhost, String limit) {
+    private static Mutation.Subject vhostSubject(String vhost, String limit) {
         return new Mutation.Subject("vhost limit", vhost, limit, ControlPath.of("vhost-limits", vhost));
     }
 
-    private static Mutation.Subject ofUser(String user, String limit) {
+    private static Mutation.Subject userSubject(String user, String limit) {
         return new Mutation.Subject("user limit", "", user + ": " + limit, ControlPath.of("user-limits", user));
     }
 
     private static Mutation set(String limit, Mutation.Subject subject, ControlPath path, Value value) {
-        return Mutation.act("set " + limit + " of", subject, "PUT", path, value);
+        return Mutation.action("set " + limit + " of", subject, "PUT", path, value);
     }
 
     private static Mutation clear(String limit, Mutation.Subject subject, ControlPath path) {
-        return Mutation.act("clear " + limit + " of", subject, "DELETE", path, null);
+        return Mutation.action("clear " + limit + " of", subject, "DELETE", path, null);
     }
 }

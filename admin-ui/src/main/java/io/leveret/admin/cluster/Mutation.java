@@ -26,13 +26,13 @@ public record Mutation(
      *
      * @param kind "policy", "queue", …
      * @param vhost empty for an object of the whole cluster
-     * @param readable the path of its current state, which the history records; null when there is none
+     * @param statePath the path of its current state, which the history records; null when there is none
      */
     public record Subject(
             String kind,
             String vhost,
             String name,
-            @Nullable ControlPath readable) {}
+            @Nullable ControlPath statePath) {}
 
     /** Creates or replaces the object at its own path. */
     public static Mutation put(String kind, String vhost, String name, ControlPath path, Object body) {
@@ -45,7 +45,8 @@ public record Mutation(
     }
 
     /** Any other action, such as a purge or an import. */
-    public static Mutation act(String verb, Subject subject, String method, ControlPath path, @Nullable Object body) {
+    public static Mutation action(
+            String verb, Subject subject, String method, ControlPath path, @Nullable Object body) {
         return new Mutation(verb, subject, method, path, body, Map.of());
     }
 
@@ -55,9 +56,9 @@ public record Mutation(
     }
 
     /** The same change with one more header. */
-    public Mutation header(String name, String value) {
-        Map<String, String> all = new HashMap<>(headers);
-        all.put(name, value);
-        return new Mutation(verb, subject, method, path, body, Map.copyOf(all));
+    public Mutation withHeader(String name, String value) {
+        Map<String, String> combined = new HashMap<>(headers);
+        combined.put(name, value);
+        return new Mutation(verb, subject, method, path, body, Map.copyOf(combined));
     }
 }

@@ -51,10 +51,10 @@ import tools.jackson.databind.json.JsonMapper;
  * node responds: the backend may have counted a wrong password already.
  */
 public final class NodeClient implements BrokerQueries, BrokerCommands {
-    private static final int FAILED = 500;
+    private static final int INTERNAL_SERVER_ERROR = 500;
     private static final int BAD_GATEWAY = 502;
-    private static final int UNAVAILABLE = 503;
-    private static final int UNKNOWN = 504;
+    private static final int SERVICE_UNAVAILABLE = 503;
+    private static final int GATEWAY_TIMEOUT = 504;
     private static final ControlPath AUTHENTICATE = ControlPath.of("authenticate");
     private static final ControlPath MEMBERS = ControlPath.of("node", "process", "members");
 
@@ -70,7 +70,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     private final Caller caller;
     private final JsonMapper json;
     private final HttpTransport http;
-    private final AtomicInteger preferred = new AtomicInteger();
+    private final AtomicInteger preferredIndex = new AtomicInteger();
 
     public NodeClient(ClusterSettings settings, Caller caller, JsonMapper json, Clock clock) {
         if (settings.nodes().isEmpty()) {
@@ -101,155 +101,157 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     @Override
-    public <T> List<T> list(ControlPath path, Class<T> element) {
-        byte[] body = checked(send(new Call("GET", path, new byte[0], Map.of(), false)))
+    public <T> List<T> list(ControlPath path, Class<T> elementType) {
+        byte[] body = requireSuccess(send(new Call("GET", path, new byte[0], Map.of(), false)))
                 .body();
-        JavaType type = json.getTypeFactory().constructCollectionType(List.class, element);
-        return parsed(() -> json.readValue(body, type), path);
+        JavaType type = json.getTypeFactory().constructCollectionType(List.class, elementType);
+        return parse(() -> json.readValue(body, type), path);
     }
 
     @Override
     public <T> T get(ControlPath path, Class<T> type) {
-        byte[] body = checked(send(new Call("GET", path, new byte[0], Map.of(), false)))
+        byte[] body = requireSuccess(send(new Call("GET", path, new byte[0], Map.of(), false)))
                 .body();
-        return parsed(() -> json.readValue(body, type), path);
+        return parse(() -> json.readValue(body, type), path);
     }
 
     @Override
-    public <T> T getFrom(String wanted, ControlPath path, Class<T> type, Consumer<String> responder) {
-        List<String> problems = new ArrayList<>();
-        int first = preferred.get();
+    public <T> T getFrom(String nodeName, ControlPath path, Class<T> type, Consumer<String> onResponse) {
+        List<String> errors = new ArrayList<>();
+        int first = preferredIndex.get();
         for (int i = 0; i < nodes.size(); i++) {
             String address = nodes.get((first + i) % nodes.size());
-            String name = nameAt(address, problems);
-            if (name != null && (wanted.isEmpty() || wanted.equals(name))) {
-                ControlResponse answer =
-                        tryNode(address, new Call("GET", path, new byte[0], Map.of(), false), problems);
-                if (answer != null) {
-                    responder.accept(name);
-                    byte[] body = checked(answer).body();
-                    return parsed(() -> json.readValue(body, type), path);
+            String name = fetchNodeName(address, errors);
+            if (name != null && (nodeName.isEmpty() || nodeName.equals(name))) {
+                ControlResponse response =
+                        tryNode(address, new Call("GET", path, new byte[0], Map.of(), false), errors);
+                if (response != null) {
+                    onResponse.accept(name);
+                    byte[] body = requireSuccess(response).body();
+                    return parse(() -> json.readValue(body, type), path);
                 }
             }
         }
-        problems.add(
-                0, wanted.isEmpty() ? "no node is available" : "node '" + wanted + "' is unknown or not responding");
-        throw new BrokerUnavailableException(String.join("; ", problems));
+        errors.add(
+                0,
+                nodeName.isEmpty() ? "no node is available" : "node '" + nodeName + "' is unknown or not responding");
+        throw new BrokerUnavailableException(String.join("; ", errors));
     }
 
-    private @Nullable String nameAt(String address, List<String> problems) {
-        ControlResponse answer = tryNode(address, new Call("GET", MEMBERS, new byte[0], Map.of(), false), problems);
-        return answer == null
+    private @Nullable String fetchNodeName(String address, List<String> errors) {
+        ControlResponse response = tryNode(address, new Call("GET", MEMBERS, new byte[0], Map.of(), false), errors);
+        return response == null
                 ? null
-                : parsed(() -> json.readTree(checked(answer).body()), MEMBERS)
+                : parse(() -> json.readTree(requireSuccess(response).body()), MEMBERS)
                         .at("/self/name")
                         .asString("");
     }
 
     /** One object, unless its JSON is longer. A tree takes several times the memory of its text. */
-    public Optional<JsonNode> getIfSmall(ControlPath path, int bytesMax) {
-        byte[] body = checked(send(new Call("GET", path, new byte[0], Map.of(), false)))
+    public Optional<JsonNode> getIfSmall(ControlPath path, int maxBytes) {
+        byte[] body = requireSuccess(send(new Call("GET", path, new byte[0], Map.of(), false)))
                 .body();
-        return body.length > bytesMax ? Optional.empty() : Optional.of(parsed(() -> json.readTree(body), path));
+        return body.length > maxBytes ? Optional.empty() : Optional.of(parse(() -> json.readTree(body), path));
     }
 
     @Override
-    public <T> T ask(ControlPath path, Object question, Class<T> type) {
-        byte[] body = checked(send(new Call("POST", path, bytes(question), Map.of(), false)))
+    public <T> T query(ControlPath path, Object requestBody, Class<T> type) {
+        byte[] body = requireSuccess(send(new Call("POST", path, serialize(requestBody), Map.of(), false)))
                 .body();
-        return parsed(() -> json.readValue(body, type), path);
+        return parse(() -> json.readValue(body, type), path);
     }
 
     @Override
     public Optional<AuthenticatedUser> authenticate(LoginKind kind, Credentials credentials) {
         ControlPath path = AUTHENTICATE.with("with", kind.name().toLowerCase(Locale.ROOT));
-        ControlResponse answer = send(new Call("POST", path, bytes(credentials), Map.of(), false));
-        if (answer.status() == 401) {
-            refuseWrongSecret(answer);
+        ControlResponse response = send(new Call("POST", path, serialize(credentials), Map.of(), false));
+        if (response.status() == 401) {
+            throwIfSecretRejected(response);
             return Optional.empty();
         }
-        byte[] body = checked(answer).body();
-        return Optional.of(parsed(() -> json.readValue(body, AuthenticatedUser.class), AUTHENTICATE))
+        byte[] body = requireSuccess(response).body();
+        return Optional.of(parse(() -> json.readValue(body, AuthenticatedUser.class), AUTHENTICATE))
                 // An older node takes every secret for a password.
                 .filter(user -> kind == LoginKind.PASSWORD || user.external() != null);
     }
 
     @Override
     public CommandResponse apply(Mutation mutation) {
-        byte[] body = mutation.body() == null ? new byte[0] : bytes(mutation.body());
-        ControlResponse answer =
-                checked(send(new Call(mutation.method(), mutation.path(), body, mutation.headers(), true)));
-        return new CommandResponse(answer.status(), answer.header("Location"), text(answer));
+        byte[] body = mutation.body() == null ? new byte[0] : serialize(mutation.body());
+        ControlResponse response =
+                requireSuccess(send(new Call(mutation.method(), mutation.path(), body, mutation.headers(), true)));
+        return new CommandResponse(response.status(), response.header("Location"), bodyAsString(response));
     }
 
     /** Asks the other nodes in turn. Later requests start with the first whose answer passes the test. */
-    <T> void preferAnother(ControlPath path, Class<T> type, Predicate<T> isBetter) {
+    <T> void switchPreferredNode(ControlPath path, Class<T> type, Predicate<T> isBetter) {
         Call call = new Call("GET", path, new byte[0], Map.of(), false);
-        int first = preferred.get();
+        int first = preferredIndex.get();
         for (int i = 1; i < nodes.size(); i++) {
             int index = (first + i) % nodes.size();
-            ControlResponse answer = tryNode(nodes.get(index), call, new ArrayList<>());
-            if (answer != null
-                    && answer.status() == 200
-                    && isBetter.test(parsed(() -> json.readValue(answer.body(), type), path))) {
-                preferred.set(index);
+            ControlResponse response = tryNode(nodes.get(index), call, new ArrayList<>());
+            if (response != null
+                    && response.status() == 200
+                    && isBetter.test(parse(() -> json.readValue(response.body(), type), path))) {
+                preferredIndex.set(index);
                 return;
             }
         }
     }
 
     private ControlResponse send(Call call) {
-        List<String> problems = new ArrayList<>();
-        ControlResponse outage = null;
-        int first = preferred.get();
+        List<String> errors = new ArrayList<>();
+        ControlResponse backendFailure = null;
+        int first = preferredIndex.get();
         for (int i = 0; i < nodes.size(); i++) {
             int index = Math.floorMod(first + i, nodes.size());
-            ControlResponse answer = tryNode(nodes.get(index), call, problems);
-            if (answer != null && call.isLogin() && isBackendDown(answer)) {
-                outage = outage == null ? answer : outage;
-            } else if (answer != null) {
-                preferred.compareAndSet(first, index);
-                return answer;
+            ControlResponse response = tryNode(nodes.get(index), call, errors);
+            if (response != null && call.isLogin() && isBackendDown(response)) {
+                backendFailure = backendFailure == null ? response : backendFailure;
+            } else if (response != null) {
+                preferredIndex.compareAndSet(first, index);
+                return response;
             }
         }
-        if (outage != null) {
-            return outage;
+        if (backendFailure != null) {
+            return backendFailure;
         }
-        throw new BrokerUnavailableException("no node is available: " + String.join("; ", problems));
+        throw new BrokerUnavailableException("no node is available: " + String.join("; ", errors));
     }
 
     /** Returns null when the node has done nothing, so that the next one may be tried. */
-    private @Nullable ControlResponse tryNode(String node, Call call, List<String> problems) {
+    private @Nullable ControlResponse tryNode(String node, Call call, List<String> errors) {
         try {
             ControlRequest request = ControlRequest.of(
                             node, call.method(), call.path().target(), call.body(), timeout(call))
                     .by(caller.credential())
                     .withHeaders(call.headers());
-            ControlResponse answer = call.waitsForBackends() ? awaitBackends(request) : client.send(request, http);
-            if (answer.status() == UNAVAILABLE && isUnavailable(answer)) {
-                problems.add(node + ": " + error(answer).reason());
+            ControlResponse response = call.waitsForBackends() ? awaitBackends(request) : client.send(request, http);
+            if (response.status() == SERVICE_UNAVAILABLE && isUnavailable(response)) {
+                errors.add(node + ": " + parseError(response).reason());
                 return null;
             }
             // A node may fail after it has made the change.
-            if (answer.status() == UNKNOWN || (answer.status() == FAILED && call.isChange())) {
-                throw new UnknownOutcomeException(error(answer).reason());
+            if (response.status() == GATEWAY_TIMEOUT
+                    || (response.status() == INTERNAL_SERVER_ERROR && call.isChange())) {
+                throw new UnknownOutcomeException(parseError(response).reason());
             }
-            return answer;
-        } catch (ConnectException | HttpConnectTimeoutException unreachable) {
-            problems.add(Causes.requestFailed(node, timeout(call), unreachable));
+            return response;
+        } catch (ConnectException | HttpConnectTimeoutException e) {
+            errors.add(Causes.requestFailed(node, timeout(call), e));
             return null;
-        } catch (PlainNodeException | SSLHandshakeException unsent) {
-            problems.add("cannot connect to " + node + " with TLS: " + Causes.describe(unsent));
+        } catch (PlainNodeException | SSLHandshakeException e) {
+            errors.add("cannot connect to " + node + " with TLS: " + Causes.describe(e));
             return null;
-        } catch (InterruptedIOException stopping) {
+        } catch (InterruptedIOException e) {
             throw new BrokerUnavailableException("interrupted while waiting for " + node);
-        } catch (IOException lost) {
+        } catch (IOException e) {
             if (call.isChange()) {
-                throw new UnknownOutcomeException(Causes.requestFailed(node, timeout(call), lost)
-                        + "; it is not known whether the change was made");
+                throw new UnknownOutcomeException(
+                        Causes.requestFailed(node, timeout(call), e) + "; it is not known whether the change was made");
             }
-            problems.add(Causes.requestFailed(
-                    node, call.waitsForBackends() ? settings.queryTimeout() : timeout(call), lost));
+            errors.add(
+                    Causes.requestFailed(node, call.waitsForBackends() ? settings.queryTimeout() : timeout(call), e));
             return null;
         }
     }
@@ -257,41 +259,41 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     /** Gives the backends the command timeout, but a silent node only the query timeout: each API request begins with a login. */
     private ControlResponse awaitBackends(ControlRequest request) throws IOException {
         CompletableFuture<ControlResponse> pending = client.sendAsync(request, http);
-        ControlResponse answer = within(settings.connectTimeout(), pending);
-        if (answer != null) {
-            return answer;
+        ControlResponse response = awaitResponse(settings.connectTimeout(), pending);
+        if (response != null) {
+            return response;
         }
         // Throws if it is the node that is silent.
         client.send(
                 ControlRequest.of(request.address(), "GET", MEMBERS.target(), new byte[0], settings.queryTimeout()),
                 http);
         try {
-            answer = within(request.timeout(), pending);
-        } catch (HttpTimeoutException slow) {
-            answer = null;
+            response = awaitResponse(request.timeout(), pending);
+        } catch (HttpTimeoutException e) {
+            response = null;
         }
-        if (answer == null || answer.status() == UNKNOWN) {
+        if (response == null || response.status() == GATEWAY_TIMEOUT) {
             throw new AuthBackendUnavailableException(
                     "the authentication backends of " + request.address() + " did not respond in time");
         }
-        return isBackendDown(answer) ? checked(answer) : answer;
+        return isBackendDown(response) ? requireSuccess(response) : response;
     }
 
     /** Null if there is no response yet. */
-    private static @Nullable ControlResponse within(Duration time, CompletableFuture<ControlResponse> pending)
+    private static @Nullable ControlResponse awaitResponse(Duration timeout, CompletableFuture<ControlResponse> pending)
             throws IOException {
         try {
-            return pending.get(time.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException notYet) {
+            return pending.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
             return null;
-        } catch (InterruptedException stopping) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();
-        } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof IOException lost) {
-                throw lost;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IOException ioException) {
+                throw ioException;
             }
-            throw failed.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failed);
+            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
         }
     }
 
@@ -300,65 +302,69 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         // A step of a verification waits for the replication link.
         boolean isVerifying =
                 call.method().equals("POST") && call.path().segments().indexOf("standby") == 0;
-        Duration usual = call.isChange() || isVerifying || call.waitsForBackends()
+        Duration baseTimeout = call.isChange() || isVerifying || call.waitsForBackends()
                 ? settings.commandTimeout()
                 : settings.queryTimeout();
         boolean isImport = call.path().segments().indexOf("definitions") == 0;
-        return isImport ? usual.multipliedBy(1L + call.body().length / IMPORTED_BYTES_PER_TIMEOUT) : usual;
+        return isImport ? baseTimeout.multipliedBy(1L + call.body().length / IMPORTED_BYTES_PER_TIMEOUT) : baseTimeout;
     }
 
-    private ControlResponse checked(ControlResponse answer) {
-        if (answer.status() < 400) {
-            return answer;
+    private ControlResponse requireSuccess(ControlResponse response) {
+        if (response.status() < 400) {
+            return response;
         }
-        refuseWrongSecret(answer);
-        if (isBackendDown(answer)) {
-            throw new AuthBackendUnavailableException(error(answer).reason());
+        throwIfSecretRejected(response);
+        if (isBackendDown(response)) {
+            throw new AuthBackendUnavailableException(parseError(response).reason());
         }
         throw new BrokerRefusedException(
-                answer.status(), error(answer), text(answer), answer.uri().getRawPath());
+                response.status(),
+                parseError(response),
+                bodyAsString(response),
+                response.uri().getRawPath());
     }
 
-    private void refuseWrongSecret(ControlResponse answer) {
-        if (answer.status() == 401 && error(answer).error().equals(ControlSignature.REFUSED)) {
+    private void throwIfSecretRejected(ControlResponse response) {
+        if (response.status() == 401 && parseError(response).error().equals(ControlSignature.REFUSED)) {
             throw new BrokerUnavailableException(
-                    answer.uri().getAuthority() + " refused the admin's request (HTTP 401): "
-                            + error(answer).reason());
+                    response.uri().getAuthority() + " refused the admin's request (HTTP 401): "
+                            + parseError(response).reason());
         }
     }
 
-    private boolean isBackendDown(ControlResponse answer) {
-        return answer.status() == BAD_GATEWAY && error(answer).error().equals(AuthBackendUnavailableException.ERROR);
+    private boolean isBackendDown(ControlResponse response) {
+        return response.status() == BAD_GATEWAY
+                && parseError(response).error().equals(AuthBackendUnavailableException.ERROR);
     }
 
-    private boolean isUnavailable(ControlResponse answer) {
-        return error(answer).error().equals("unavailable");
+    private boolean isUnavailable(ControlResponse response) {
+        return parseError(response).error().equals("unavailable");
     }
 
-    private ApiError error(ControlResponse answer) {
-        String body = text(answer);
+    private ApiError parseError(ControlResponse response) {
+        String body = bodyAsString(response);
         try {
             Map<?, ?> fields = json.readValue(body, Map.class);
             return new ApiError(
                     Objects.toString(fields.get("error"), "error"), Objects.toString(fields.get("reason"), body));
-        } catch (JacksonException notJson) {
-            return new ApiError("error", body.isBlank() ? "HTTP " + answer.status() : body);
+        } catch (JacksonException e) {
+            return new ApiError("error", body.isBlank() ? "HTTP " + response.status() : body);
         }
     }
 
-    private static String text(ControlResponse answer) {
-        return new String(answer.body(), StandardCharsets.UTF_8);
+    private static String bodyAsString(ControlResponse response) {
+        return new String(response.body(), StandardCharsets.UTF_8);
     }
 
-    private byte[] bytes(Object body) {
+    private byte[] serialize(Object body) {
         return body instanceof byte[] raw ? raw : json.writeValueAsBytes(body);
     }
 
-    private static <T> T parsed(Supplier<T> reading, ControlPath path) {
+    private static <T> T parse(Supplier<T> parser, ControlPath path) {
         try {
-            return reading.get();
-        } catch (JacksonException odd) {
-            throw new BrokerUnavailableException("invalid response to " + path + " (" + odd.getOriginalMessage()
+            return parser.get();
+        } catch (JacksonException e) {
+            throw new BrokerUnavailableException("invalid response to " + path + " (" + e.getOriginalMessage()
                     + "). Check that the admin and the nodes are at most one release apart");
         }
     }

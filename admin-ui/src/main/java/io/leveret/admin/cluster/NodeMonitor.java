@@ -23,15 +23,15 @@ import org.springframework.stereotype.Component;
 @Lazy(false)
 public class NodeMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMonitor.class);
-    private static final long EVERY_MILLIS = 5_000;
+    private static final long POLL_INTERVAL_MILLIS = 5_000;
     private static final ControlPath NODES = ControlPath.of("nodes");
 
     /** After a longer time without an answer, the admin cannot tell when a node went down. */
-    private static final Duration GAP_MAX = Duration.ofMinutes(1);
+    private static final Duration MAX_POLL_GAP = Duration.ofMinutes(1);
 
     private final NodeClient client;
     private final Clock clock;
-    private ClusterState last = new ClusterState(List.of(), Map.of());
+    private ClusterState lastState = new ClusterState(List.of(), Map.of());
     private Instant lastRead = Instant.EPOCH;
 
     NodeMonitor(NodeClient client, Clock clock) {
@@ -41,37 +41,39 @@ public class NodeMonitor {
 
     /** Asks a node for the state of all. */
     public ClusterState read() {
-        return noted(client.list(NODES, NodeView.class));
+        return updateState(client.list(NODES, NodeView.class));
     }
 
     /** A node that is cut off takes all others for down. The admin then turns to one that has the majority. */
-    @Scheduled(initialDelay = EVERY_MILLIS, fixedDelay = EVERY_MILLIS)
-    void look() {
+    @Scheduled(initialDelay = POLL_INTERVAL_MILLIS, fixedDelay = POLL_INTERVAL_MILLIS)
+    void poll() {
         try {
             if (!read().hasMajority()) {
-                client.preferAnother(
-                        NODES, NodeView[].class, seen -> new ClusterState(List.of(seen), Map.of()).hasMajority());
+                client.switchPreferredNode(
+                        NODES, NodeView[].class, views -> new ClusterState(List.of(views), Map.of()).hasMajority());
             }
-        } catch (BrokerUnavailableException | BrokerRefusedException noAnswer) {
-            LOG.debug("The state of the nodes cannot be read", noAnswer);
+        } catch (BrokerUnavailableException | BrokerRefusedException e) {
+            LOG.debug("The state of the nodes cannot be read", e);
         }
     }
 
-    private synchronized ClusterState noted(List<NodeView> nodes) {
+    private synchronized ClusterState updateState(List<NodeView> nodes) {
         Instant now = clock.instant();
-        Map<String, Integer> led = new HashMap<>();
-        if (lastRead.plus(GAP_MAX).isAfter(now)) {
-            last.nodes().forEach(node -> led.put(node.name(), node.leaders()));
+        Map<String, Integer> leaderCounts = new HashMap<>();
+        if (lastRead.plus(MAX_POLL_GAP).isAfter(now)) {
+            lastState.nodes().forEach(node -> leaderCounts.put(node.name(), node.leaders()));
         }
         Map<String, ClusterState.Absence> absences = new HashMap<>();
         for (NodeView node : nodes) {
             if (!node.isRunning()) {
-                ClusterState.Absence known = last.absence(node.name());
-                absences.put(node.name(), known != null ? known : new ClusterState.Absence(now, led.get(node.name())));
+                ClusterState.Absence previous = lastState.absence(node.name());
+                absences.put(
+                        node.name(),
+                        previous != null ? previous : new ClusterState.Absence(now, leaderCounts.get(node.name())));
             }
         }
-        last = new ClusterState(nodes, absences);
+        lastState = new ClusterState(nodes, absences);
         lastRead = now;
-        return last;
+        return lastState;
     }
 }

@@ -24,13 +24,13 @@ import org.springframework.stereotype.Component;
  */
 @Component
 public class QueueList implements ClusterCache {
-    private static final ControlPath PARTS = ControlPath.of("queue-list");
-    private static final int KEPT_TIMES = 5;
-    private static final long KEPT_MILLIS_MAX = 30_000;
+    private static final ControlPath BASE_PATH = ControlPath.of("queue-list");
+    private static final int CACHE_TIME_FACTOR = 5;
+    private static final long MAX_CACHE_MILLIS = 30_000;
 
     private final BrokerQueries queries;
     private final Clock clock;
-    private @Nullable CachedGroups last;
+    private @Nullable CachedGroups cache;
 
     QueueList(NodeClient queries, Clock clock) {
         this.queries = queries;
@@ -44,43 +44,43 @@ public class QueueList implements ClusterCache {
         }
     }
 
-    private record CachedGroups(List<QueueGroup> groups, long usableUntilMillis) {}
+    private record CachedGroups(List<QueueGroup> groups, long expiresAtMillis) {}
 
     /** All queues. Concurrent callers wait for one reading, and get the same list. */
     public synchronized List<QueueGroup> groups() {
         long start = clock.millis();
-        CachedGroups known = last;
-        if (known != null && start < known.usableUntilMillis()) {
-            return known.groups();
+        CachedGroups cached = cache;
+        if (cached != null && start < cached.expiresAtMillis()) {
+            return cached.groups();
         }
-        last = null;
+        cache = null;
         List<QueueGroup> groups = freshGroups();
         long end = clock.millis();
-        last = new CachedGroups(groups, end + Math.min(KEPT_MILLIS_MAX, (end - start) * KEPT_TIMES));
+        cache = new CachedGroups(groups, end + Math.min(MAX_CACHE_MILLIS, (end - start) * CACHE_TIME_FACTOR));
         return groups;
     }
 
     /** All queues as they are now. */
     public List<QueueGroup> freshGroups() {
-        return queries.list(PARTS.plus("groups"), QueueGroup.class);
+        return queries.list(BASE_PATH.plus("groups"), QueueGroup.class);
     }
 
     /** One figure of all queues. */
     public QueueValues values(QueueMeasure measure) {
-        return queries.get(PARTS.plus("values", measure.word()), QueueValues.class);
+        return queries.get(BASE_PATH.plus("values", measure.word()), QueueValues.class);
     }
 
     /** These queues with their figures, in the same order. Deleted ones are left out. */
     public List<QueueView> rows(List<Key> keys) {
         QueueNames names = new QueueNames(keys.stream()
                 .collect(Collectors.groupingBy(Key::vhost, Collectors.mapping(Key::name, Collectors.toList()))));
-        Map<Key, QueueView> byKey = Arrays.stream(queries.ask(PARTS.plus("rows"), names, QueueView[].class))
+        Map<Key, QueueView> byKey = Arrays.stream(queries.query(BASE_PATH.plus("rows"), names, QueueView[].class))
                 .collect(Collectors.toMap(Key::of, queue -> queue));
         return keys.stream().map(byKey::get).filter(Objects::nonNull).toList();
     }
 
     @Override
     public synchronized void clear() {
-        last = null;
+        cache = null;
     }
 }

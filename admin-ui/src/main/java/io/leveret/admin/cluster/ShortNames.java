@@ -13,9 +13,9 @@ final class ShortNames {
     /** The short names, by the whole ones. Empty if the names cannot be cut. */
     static Map<String, String> of(List<String> nodes) {
         return Stream.<UnaryOperator<String>>of(ShortNames::withoutHost, ShortNames::withoutDomain)
-                .filter(cut -> nodes.stream().map(cut).distinct().count() == nodes.size())
+                .filter(shortener -> nodes.stream().map(shortener).distinct().count() == nodes.size())
                 .findFirst()
-                .map(cut -> nodes.stream().collect(Collectors.toUnmodifiableMap(node -> node, cut)))
+                .map(shortener -> nodes.stream().collect(Collectors.toUnmodifiableMap(node -> node, shortener)))
                 .orElse(Map.of());
     }
 

@@ -39,24 +39,25 @@ class ConnectionApi {
 
     @GetMapping("/connections")
     Object connections(HttpServletRequest request, SignedInUser user) {
-        return ListQuery.of(request).apply(visible(request, user));
+        return ListQuery.of(request).apply(visibleConnections(request, user));
     }
 
     @GetMapping("/vhosts/{vhost}/connections")
     Object connectionsOfVhost(@PathVariable String vhost, HttpServletRequest request, SignedInUser user) {
         requireVhost(vhost);
         return ListQuery.of(request)
-                .apply(visible(request, user).stream()
-                        .filter(one -> one.vhost().equals(vhost))
+                .apply(visibleConnections(request, user).stream()
+                        .filter(connection -> connection.vhost().equals(vhost))
                         .toList());
     }
 
     @GetMapping("/connections/username/{name}")
     Object connectionsOfUser(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
-        return ListQuery.whole(request)
-                .apply(visible(request, user).stream()
-                        .filter(one -> one.user().equals(name))
-                        .map(one -> new TrackedConnection(one.name(), one.vhost(), one.user(), one.node()))
+        return ListQuery.unpaged(request)
+                .apply(visibleConnections(request, user).stream()
+                        .filter(connection -> connection.user().equals(name))
+                        .map(connection -> new TrackedConnection(
+                                connection.name(), connection.vhost(), connection.user(), connection.node()))
                         .toList());
     }
 
@@ -72,26 +73,29 @@ class ConnectionApi {
         if (!user.isAdministrator() && !user.owns(name)) {
             throw ApiAccessInterceptor.denied("User not authorised to access object");
         }
-        visible(request, user).stream()
-                .filter(one -> one.user().equals(name) && !one.state().equals(CLOSING))
-                .forEach(one -> closeUnlessGone(one, reason));
+        visibleConnections(request, user).stream()
+                .filter(connection ->
+                        connection.user().equals(name) && !connection.state().equals(CLOSING))
+                .forEach(connection -> closeIfOpen(connection, reason));
         return ResponseEntity.noContent().build();
     }
 
     /** Ignores a connection that has ended since it was listed, so that the others are still closed. */
-    private void closeUnlessGone(ConnectionView connection, String reason) {
+    private void closeIfOpen(ConnectionView connection, String reason) {
         try {
             commands.apply(ConnectionMutations.close(connection, reason));
-        } catch (BrokerRefusedException refused) {
-            if (refused.status() != 404) {
-                throw refused;
+        } catch (BrokerRefusedException e) {
+            if (e.status() != 404) {
+                throw e;
             }
         }
     }
 
     @GetMapping("/connections/{name}")
     Object connection(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
-        return ListQuery.columns(request, own(SampleWindows.of(request, ControlPath.of("connections", name)), user));
+        return ListQuery.selectColumns(
+                request,
+                requireVisibleConnection(SampleWindows.of(request, ControlPath.of("connections", name)), user));
     }
 
     @DeleteMapping("/connections/{name}")
@@ -99,7 +103,7 @@ class ConnectionApi {
             @PathVariable String name,
             @RequestHeader(name = "X-Reason", defaultValue = "Closed via management plugin") String reason,
             SignedInUser user) {
-        ConnectionView connection = own(ControlPath.of("connections", name), user);
+        ConnectionView connection = requireVisibleConnection(ControlPath.of("connections", name), user);
         if (!user.isAdministrator() && !user.owns(connection.user())) {
             throw ApiAccessInterceptor.denied("User not authorised to access object");
         }
@@ -108,7 +112,7 @@ class ConnectionApi {
 
     @GetMapping("/connections/{name}/channels")
     Object channelsOfConnection(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
-        own(ControlPath.of("connections", name), user);
+        requireVisibleConnection(ControlPath.of("connections", name), user);
         return ListQuery.of(request)
                 .apply(queries.list(ControlPath.of("connections", name, "channels"), ChannelView.class));
     }
@@ -123,18 +127,18 @@ class ConnectionApi {
         requireVhost(vhost);
         return ListQuery.of(request)
                 .apply(visibleChannels(request, user).stream()
-                        .filter(one -> one.vhost().equals(vhost))
+                        .filter(channel -> channel.vhost().equals(vhost))
                         .toList());
     }
 
     @GetMapping("/channels/{name}")
     Object channel(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
         ControlPath path = SampleWindows.of(request, ControlPath.of("channels", name));
-        ChannelView channel = ApiException.found(queries.find(path, ChannelView.class));
+        ChannelView channel = ApiException.orNotFound(queries.find(path, ChannelView.class));
         if (!user.maySeeClientsOf(channel.user())) {
             throw ApiAccessInterceptor.denied("User not authorised to access object");
         }
-        return ListQuery.columns(request, channel);
+        return ListQuery.selectColumns(request, channel);
     }
 
     @GetMapping("/consumers")
@@ -149,30 +153,34 @@ class ConnectionApi {
 
     private List<ConsumerView> visibleConsumers(ControlPath path, SignedInUser user) {
         return queries.list(path, ConsumerView.class).stream()
-                .filter(one -> user.maySeeClientsOf(one.channel().user()))
+                .filter(consumer -> user.maySeeClientsOf(consumer.channel().user()))
                 .toList();
     }
 
-    private ConnectionView own(ControlPath path, SignedInUser user) {
-        ConnectionView connection = ApiException.found(queries.find(path, ConnectionView.class));
+    private ConnectionView requireVisibleConnection(ControlPath path, SignedInUser user) {
+        ConnectionView connection = ApiException.orNotFound(queries.find(path, ConnectionView.class));
         if (!user.maySeeClientsOf(connection.user())) {
             throw ApiAccessInterceptor.denied("User not authorised to access object");
         }
         return connection;
     }
 
-    private List<ConnectionView> visible(HttpServletRequest request, SignedInUser user) {
+    private List<ConnectionView> visibleConnections(HttpServletRequest request, SignedInUser user) {
         List<ConnectionView> all =
                 queries.list(SampleWindows.of(request, ControlPath.of("connections")), ConnectionView.class);
-        return all.stream().filter(one -> user.maySeeClientsOf(one.user())).toList();
+        return all.stream()
+                .filter(connection -> user.maySeeClientsOf(connection.user()))
+                .toList();
     }
 
     private List<ChannelView> visibleChannels(HttpServletRequest request, SignedInUser user) {
         List<ChannelView> all = queries.list(SampleWindows.of(request, ControlPath.of("channels")), ChannelView.class);
-        return all.stream().filter(one -> user.maySeeClientsOf(one.user())).toList();
+        return all.stream()
+                .filter(channel -> user.maySeeClientsOf(channel.user()))
+                .toList();
     }
 
     private void requireVhost(String vhost) {
-        ApiException.found(queries.find(ControlPath.of("vhosts", vhost).withoutStatistics(), VhostView.class));
+        ApiException.orNotFound(queries.find(ControlPath.of("vhosts", vhost).withoutStatistics(), VhostView.class));
     }
 }

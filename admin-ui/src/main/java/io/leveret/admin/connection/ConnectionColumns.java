@@ -11,28 +11,28 @@ import org.jspecify.annotations.Nullable;
 
 /** The columns of the list of connections, and how each is sorted. */
 final class ConnectionColumns {
-    static final List<ColumnSelection.Column> OFFERED = List.of(
-            ColumnSelection.usual("vhost", "Virtual host"),
-            ColumnSelection.usual("user", "User"),
-            ColumnSelection.usual("node", "Node"),
-            ColumnSelection.usual("state", "State"),
-            ColumnSelection.usual("protocol", "Protocol"),
-            ColumnSelection.usual("channels", "Channels"),
-            ColumnSelection.usual("received", "From client"),
-            ColumnSelection.usual("sent", "To client"),
-            ColumnSelection.extra("pending", "Send pending"),
-            ColumnSelection.usual("connected", "Connected"));
+    static final List<ColumnSelection.Column> AVAILABLE = List.of(
+            ColumnSelection.visibleByDefault("vhost", "Virtual host"),
+            ColumnSelection.visibleByDefault("user", "User"),
+            ColumnSelection.visibleByDefault("node", "Node"),
+            ColumnSelection.visibleByDefault("state", "State"),
+            ColumnSelection.visibleByDefault("protocol", "Protocol"),
+            ColumnSelection.visibleByDefault("channels", "Channels"),
+            ColumnSelection.visibleByDefault("received", "From client"),
+            ColumnSelection.visibleByDefault("sent", "To client"),
+            ColumnSelection.hiddenByDefault("pending", "Send pending"),
+            ColumnSelection.visibleByDefault("connected", "Connected"));
 
-    static final TableList.Columns<ConnectionRow> SORTED = new TableList.Columns<>(
+    static final TableList.Columns<ConnectionRow> SORTABLE = new TableList.Columns<>(
             Map.ofEntries(
-                    by("name", ConnectionRow::name),
-                    by("user", row -> row.connection().user()),
-                    by("node", row -> row.connection().node()),
-                    by("state", row -> row.connection().state()),
-                    by("channels", row -> row.connection().channels()),
-                    by("pending", row -> row.connection().sendPending()),
-                    by("received", row -> perSecond(row.connection().bytesReceivedRate())),
-                    by("sent", row -> perSecond(row.connection().bytesSentRate()))),
+                    sortBy("name", ConnectionRow::name),
+                    sortBy("user", row -> row.connection().user()),
+                    sortBy("node", row -> row.connection().node()),
+                    sortBy("state", row -> row.connection().state()),
+                    sortBy("channels", row -> row.connection().channels()),
+                    sortBy("pending", row -> row.connection().sendPending()),
+                    sortBy("received", row -> perSecond(row.connection().bytesReceivedRate())),
+                    sortBy("sent", row -> perSecond(row.connection().bytesSentRate()))),
             "name",
             (row, text, parameters) -> text.test(row.name())
                     || text.test(row.label())
@@ -40,7 +40,7 @@ final class ConnectionColumns {
 
     private ConnectionColumns() {}
 
-    private static <V extends Comparable<V>> Map.Entry<String, Comparator<ConnectionRow>> by(
+    private static <V extends Comparable<V>> Map.Entry<String, Comparator<ConnectionRow>> sortBy(
             String column, Function<ConnectionRow, V> value) {
         return Map.entry(column, Comparator.comparing(value).thenComparing(ConnectionRow::name));
     }

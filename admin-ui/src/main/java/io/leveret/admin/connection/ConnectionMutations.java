@@ -9,12 +9,12 @@ final class ConnectionMutations {
     private ConnectionMutations() {}
 
     static Mutation close(ConnectionView connection, String reason) {
-        return Mutation.act(
+        return Mutation.action(
                         "close",
                         new Mutation.Subject("connection", connection.vhost(), connection.name(), null),
                         "DELETE",
                         ControlPath.of("connections", connection.name()),
                         null)
-                .header("X-Reason", reason);
+                .withHeader("X-Reason", reason);
     }
 }

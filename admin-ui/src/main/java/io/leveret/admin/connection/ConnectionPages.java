@@ -39,11 +39,11 @@ class ConnectionPages {
 
     @GetMapping("/connections")
     String connections(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
-        List<ConnectionRow> rows = visible(frame).stream()
+        List<ConnectionRow> rows = visibleConnections(frame).stream()
                 .map(connection -> new ConnectionRow(connection, clock))
                 .toList();
-        model.addAttribute("list", TableList.of(rows, ConnectionColumns.SORTED, request));
-        model.addAttribute("columns", ColumnSelection.of("connections", ConnectionColumns.OFFERED, request));
+        model.addAttribute("list", TableList.of(rows, ConnectionColumns.SORTABLE, request));
+        model.addAttribute("columns", ColumnSelection.of("connections", ConnectionColumns.AVAILABLE, request));
         return "connection/list";
     }
 
@@ -56,7 +56,7 @@ class ConnectionPages {
             RedirectAttributes flash) {
         ConnectionView connection = queries.get(ControlPath.of("connections", close), ConnectionView.class);
         if (!frame.user().owns(connection.user())) {
-            NoAccessException.unless(frame.user(), Tag.ADMINISTRATOR);
+            NoAccessException.requireTag(frame.user(), Tag.ADMINISTRATOR);
         }
         Confirmation.of(
                         "Close connection " + close + " of " + connection.user() + "?",
@@ -64,13 +64,13 @@ class ConnectionPages {
                                 + "their last consumer. Other unacked messages are requeued.",
                         "Close connection",
                         "/connections")
-                .askUnlessConfirmed(fields);
-        String told = reason.isBlank() ? "Closed by " + frame.user().name() : reason;
+                .requireConfirmed(fields);
+        String closeReason = reason.isBlank() ? "Closed by " + frame.user().name() : reason;
         try {
-            commands.apply(ConnectionMutations.close(connection, told));
+            commands.apply(ConnectionMutations.close(connection, closeReason));
             flash.addFlashAttribute("done", "Connection " + close + " is closed.");
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute("refused", e.error().reason());
         }
         return "redirect:/connections";
     }
@@ -81,12 +81,12 @@ class ConnectionPages {
                 .filter(channel -> isVisible(frame, channel.vhost(), channel.user()))
                 .map(ChannelRow::new)
                 .toList();
-        model.addAttribute("list", TableList.of(channels, ChannelColumns.SORTED, request));
-        model.addAttribute("columns", ColumnSelection.of("channels", ChannelColumns.OFFERED, request));
+        model.addAttribute("list", TableList.of(channels, ChannelColumns.SORTABLE, request));
+        model.addAttribute("columns", ColumnSelection.of("channels", ChannelColumns.AVAILABLE, request));
         return "connection/channels";
     }
 
-    private List<ConnectionView> visible(PageFrame frame) {
+    private List<ConnectionView> visibleConnections(PageFrame frame) {
         return queries.list(ControlPath.of("connections"), ConnectionView.class).stream()
                 .filter(connection -> isVisible(frame, connection.vhost(), connection.user()))
                 .toList();

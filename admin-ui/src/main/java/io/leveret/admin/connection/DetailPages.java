@@ -47,12 +47,12 @@ class DetailPages {
     @GetMapping("/connections/{name}")
     String connection(@PathVariable String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         ConnectionView connection = queries.get(ControlPath.of("connections", name), ConnectionView.class);
-        unlessOwn(frame, connection.user());
+        requireOwnerOrMonitoring(frame, connection.user());
         List<ChannelView> channels = queries.list(ControlPath.of("connections", name, "channels"), ChannelView.class);
         model.addAttribute("row", new ConnectionRow(connection, clock));
         model.addAttribute("one", connection);
         model.addAttribute("channels", channels);
-        model.addAttribute("client", shown(connection.clientProperties()));
+        model.addAttribute("client", formatClientProperties(connection.clientProperties()));
         model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.CONNECTION, "", name));
         return "connection/page";
     }
@@ -60,7 +60,7 @@ class DetailPages {
     @GetMapping("/channels/{name}")
     String channel(@PathVariable String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         ChannelView channel = queries.get(ControlPath.of("channels", name), ChannelView.class);
-        unlessOwn(frame, channel.user());
+        requireOwnerOrMonitoring(frame, channel.user());
         model.addAttribute("one", channel);
         model.addAttribute("counts", CounterRow.of(channel.messageStats()));
         model.addAttribute("consumers", channel.consumerDetails() == null ? List.of() : channel.consumerDetails());
@@ -74,27 +74,27 @@ class DetailPages {
         return "connection/channel";
     }
 
-    private static void unlessOwn(PageFrame frame, String user) {
+    private static void requireOwnerOrMonitoring(PageFrame frame, String user) {
         if (!frame.user().owns(user)) {
-            NoAccessException.unless(frame.user(), Tag.MONITORING);
+            NoAccessException.requireTag(frame.user(), Tag.MONITORING);
         }
     }
 
     /** The client's properties, with its capabilities on one line. */
-    private static Map<String, String> shown(Map<String, Object> properties) {
-        Map<String, String> shown = new TreeMap<>();
+    private static Map<String, String> formatClientProperties(Map<String, Object> properties) {
+        Map<String, String> formatted = new TreeMap<>();
         properties.forEach((name, value) -> {
             if (value instanceof Map<?, ?> flags) {
-                List<String> set = flags.entrySet().stream()
+                List<String> enabled = flags.entrySet().stream()
                         .filter(flag -> Boolean.TRUE.equals(flag.getValue()))
                         .map(flag -> String.valueOf(flag.getKey()))
                         .sorted()
                         .toList();
-                shown.put(name, String.join(", ", set));
+                formatted.put(name, String.join(", ", enabled));
             } else {
-                shown.put(name, String.valueOf(value));
+                formatted.put(name, String.valueOf(value));
             }
         });
-        return shown;
+        return formatted;
     }
 }

@@ -33,13 +33,13 @@ class StandbyApi {
 
     @GetMapping("/standby")
     @RequiresTag(Tag.MONITORING)
-    List<StandbyView> all() {
+    List<StandbyView> list() {
         return queries.list(ControlPath.of("standby"), StandbyView.class);
     }
 
     @GetMapping("/standby/{vhost}")
     @RequiresTag(Tag.MONITORING)
-    StandbyView one(@PathVariable String vhost) {
+    StandbyView get(@PathVariable String vhost) {
         return queries.get(ControlPath.of("standby", vhost), StandbyView.class);
     }
 
@@ -64,14 +64,14 @@ class StandbyApi {
 
     @PostMapping("/standby/{vhost}/forget")
     @RequiresTag(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> forget(@PathVariable String vhost) {
+    ResponseEntity<Object> removePairing(@PathVariable String vhost) {
         return apply("forget", "POST", vhost, ControlPath.of("standby", vhost, "forget"), null);
     }
 
     @PostMapping("/standby/{vhost}/verify")
     @RequiresTag(Tag.ADMINISTRATOR)
     VerificationView verify(@PathVariable String vhost, @RequestBody(required = false) byte @Nullable [] body) {
-        return queries.ask(
+        return queries.query(
                 ControlPath.of("standby", vhost, "verify"), JsonBody.of(body).fields(), VerificationView.class);
     }
 
@@ -79,6 +79,6 @@ class StandbyApi {
             String verb, String method, String vhost, ControlPath path, byte @Nullable [] body) {
         Mutation.Subject subject = new Mutation.Subject("replication", vhost, vhost, null);
         return ApiResponses.of(commands.apply(
-                Mutation.act(verb, subject, method, path, JsonBody.of(body).fields())));
+                Mutation.action(verb, subject, method, path, JsonBody.of(body).fields())));
     }
 }

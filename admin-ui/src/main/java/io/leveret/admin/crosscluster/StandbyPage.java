@@ -25,10 +25,10 @@ class StandbyPage {
     String replication(Model model) {
         List<VhostRow> rows = queries.find(ControlPath.of("standby"), StandbyView[].class).stream()
                 .flatMap(Stream::of)
-                .map(each -> each.link() == null
-                        ? each
-                        : queries.find(ControlPath.of("standby", each.vhost()), StandbyView.class)
-                                .orElse(each))
+                .map(standby -> standby.link() == null
+                        ? standby
+                        : queries.find(ControlPath.of("standby", standby.vhost()), StandbyView.class)
+                                .orElse(standby))
                 .map(VhostRow::new)
                 .toList();
         model.addAttribute("rows", rows);

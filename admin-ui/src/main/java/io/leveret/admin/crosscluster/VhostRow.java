@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A vhost of a pair, as the page shows it. */
 public record VhostRow(StandbyView view) {
-    private static final int QUEUES_MAX = 100;
-    private static final long TENTHS_BELOW_MILLIS = 10_000;
+    private static final int MAX_QUEUES = 100;
+    private static final long FRACTIONAL_LAG_LIMIT_MILLIS = 10_000;
 
     /** A queue of a passive vhost. */
     public record PassiveQueue(
@@ -33,19 +33,19 @@ public record VhostRow(StandbyView view) {
 
     public List<Follower> followers() {
         return Objects.requireNonNullElse(view.followers(), List.<StandbyView.Follower>of()).stream()
-                .map(each -> new Follower(
-                        each.name().isEmpty() ? Formats.UNKNOWN : each.name(),
+                .map(follower -> new Follower(
+                        follower.name().isEmpty() ? Formats.UNKNOWN : follower.name(),
                         Pill.of(
-                                switch (each.state()) {
+                                switch (follower.state()) {
                                     case StandbyView.Link.RUNNING -> "ok";
                                     case StandbyView.Link.STARTING -> "busy";
                                     case StandbyView.Link.TERMINATED, StandbyView.Follower.SILENT -> "bad";
                                     default -> "";
                                 },
-                                each.state()),
-                        lag(each.lagMillis()),
-                        lag(each.seenMillis()) + " ago",
-                        each.reason()))
+                                follower.state()),
+                        lag(follower.lagMillis()),
+                        lag(follower.seenMillis()) + " ago",
+                        follower.reason()))
                 .toList();
     }
 
@@ -86,24 +86,24 @@ public record VhostRow(StandbyView view) {
 
     /** Those that are furthest behind. */
     public List<PassiveQueue> queues() {
-        return all().stream()
+        return allQueues().stream()
                 .sorted(Comparator.comparingLong(
-                        each -> each.lagMillis() == null ? Long.MIN_VALUE : -(each.lagMillis() / 1000)))
-                .limit(QUEUES_MAX)
-                .map(each -> new PassiveQueue(
-                        each.name(),
-                        lag(each.lagMillis()),
-                        Formats.number(each.waiting()),
-                        Formats.number(each.messages()),
-                        each.reason()))
+                        copy -> copy.lagMillis() == null ? Long.MIN_VALUE : -(copy.lagMillis() / 1000)))
+                .limit(MAX_QUEUES)
+                .map(copy -> new PassiveQueue(
+                        copy.name(),
+                        lag(copy.lagMillis()),
+                        Formats.number(copy.waiting()),
+                        Formats.number(copy.messages()),
+                        copy.reason()))
                 .toList();
     }
 
     public int queuesLeftOut() {
-        return Math.max(0, all().size() - QUEUES_MAX);
+        return Math.max(0, allQueues().size() - MAX_QUEUES);
     }
 
-    private List<StandbyView.Copy> all() {
+    private List<StandbyView.Copy> allQueues() {
         return Objects.requireNonNullElse(view.queues(), List.of());
     }
 
@@ -111,7 +111,7 @@ public record VhostRow(StandbyView view) {
         if (millis == null) {
             return Formats.UNKNOWN;
         }
-        return millis < TENTHS_BELOW_MILLIS
+        return millis < FRACTIONAL_LAG_LIMIT_MILLIS
                 ? String.format(Locale.ROOT, "%.1f s", millis / 1e3)
                 : Formats.duration(Duration.ofMillis(millis));
     }

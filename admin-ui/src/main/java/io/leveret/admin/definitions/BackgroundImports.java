@@ -18,52 +18,52 @@ import org.springframework.stereotype.Component;
 @Component
 class BackgroundImports {
     /** Most files are imported within this time, and their users see no progress. */
-    private static final int PATIENCE_SECONDS = 2;
+    private static final int INITIAL_WAIT_SECONDS = 2;
 
-    private final Executor threads;
-    private @Nullable ImportTask last;
+    private final Executor executor;
+    private @Nullable ImportTask lastImport;
 
     /** @param outcome the attributes with which the page shows it */
     private record ImportTask(String user, CompletableFuture<Map<String, Object>> outcome) {}
 
     BackgroundImports() {
-        SimpleAsyncTaskExecutor named = new SimpleAsyncTaskExecutor("import-");
-        named.setDaemon(true);
-        threads = new DelegatingSecurityContextExecutor(named);
+        SimpleAsyncTaskExecutor taskExecutor = new SimpleAsyncTaskExecutor("import-");
+        taskExecutor.setDaemon(true);
+        executor = new DelegatingSecurityContextExecutor(taskExecutor);
     }
 
     /** Starts an import as the user of this request, and waits a moment for it. @return false while another one runs */
     boolean start(String user, Supplier<Map<String, Object>> task) {
         CompletableFuture<Map<String, Object>> outcome;
         synchronized (this) {
-            if (last != null && !last.outcome.isDone()) {
+            if (lastImport != null && !lastImport.outcome.isDone()) {
                 return false;
             }
-            outcome = CompletableFuture.supplyAsync(task, threads);
-            last = new ImportTask(user, outcome);
+            outcome = CompletableFuture.supplyAsync(task, executor);
+            lastImport = new ImportTask(user, outcome);
         }
-        outcome.handle((shown, fault) -> true)
-                .completeOnTimeout(true, PATIENCE_SECONDS, TimeUnit.SECONDS)
+        outcome.handle((result, error) -> true)
+                .completeOnTimeout(true, INITIAL_WAIT_SECONDS, TimeUnit.SECONDS)
                 .join();
         return true;
     }
 
     /** Whether this user has yet to see the outcome of an import. */
-    synchronized boolean isAwaitedBy(String user) {
-        return last != null && last.user.equals(user);
+    synchronized boolean hasImportFor(String user) {
+        return lastImport != null && lastImport.user.equals(user);
     }
 
     /** The outcome of this user's import, once; empty if there is none yet. Throws what the import has thrown. */
     synchronized Map<String, Object> takeOutcome(String user) {
-        ImportTask own = last;
-        if (own == null || !own.user.equals(user) || !own.outcome.isDone()) {
+        ImportTask task = lastImport;
+        if (task == null || !task.user.equals(user) || !task.outcome.isDone()) {
             return Map.of();
         }
-        last = null;
+        lastImport = null;
         try {
-            return own.outcome.join();
-        } catch (CompletionException failed) {
-            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+            return task.outcome.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }
 }

@@ -44,7 +44,7 @@ class DefinitionsApi {
     ResponseEntity<Object> export(
             @RequestParam(required = false) @Nullable String download, HttpServletRequest request) {
         DefinitionsView definitions = queries.get(ControlPath.of("definitions"), DefinitionsView.class);
-        return file(ListQuery.columns(request, definitions), download);
+        return fileResponse(ListQuery.selectColumns(request, definitions), download);
     }
 
     @GetMapping("/definitions/{vhost}")
@@ -54,30 +54,30 @@ class DefinitionsApi {
             @RequestParam(required = false) @Nullable String download,
             HttpServletRequest request) {
         DefinitionsView definitions = queries.get(ControlPath.of("definitions", vhost), DefinitionsView.class);
-        return file(ListQuery.columns(request, definitions), download);
+        return fileResponse(ListQuery.selectColumns(request, definitions), download);
     }
 
     @PostMapping({"/definitions", "/all-configuration", "/definitions/{vhost}"})
     @RequiresTag(Tag.ADMINISTRATOR)
     @SupportsDryRun
-    ResponseEntity<Object> load(
+    ResponseEntity<Object> importDefinitions(
             @PathVariable(required = false) @Nullable String vhost,
             @RequestBody(required = false) byte @Nullable [] body,
             HttpServletRequest request) {
         DefinitionsUpload upload = new DefinitionsUpload(
                 vhost == null ? "" : vhost,
-                JsonBody.packed(body, "failed_to_parse_json").fields());
-        if (DryRun.isAskedBy(request)) {
+                JsonBody.withRawElements(body, "failed_to_parse_json").fields());
+        if (DryRun.isRequested(request)) {
             return ResponseEntity.ok(upload.dryRun(queries));
         }
         return ApiResponses.of(
-                commands.apply(isOn(request, "report") ? upload.reportedImport() : upload.plainImport()));
+                commands.apply(isEnabled(request, "report") ? upload.importWithReport() : upload.plainImport()));
     }
 
     @GetMapping("/imports")
     @RequiresTag(Tag.ADMINISTRATOR)
     List<ImportProgress> imports() {
-        return DefinitionsUpload.underWay(queries);
+        return DefinitionsUpload.importsInProgress(queries);
     }
 
     /** The upload of a web form or of {@code curl -F}. The part with the file may have any name. */
@@ -96,21 +96,21 @@ class DefinitionsApi {
                     "the multipart form has no file. Send the definitions with curl -F file=@definitions.json");
         }
         byte[] file = files.values().iterator().next().getBytes();
-        return load(vhost, file, request);
+        return importDefinitions(vhost, file, request);
     }
 
     /** Any value but "false" counts, so that a dry run never becomes an import by its spelling. */
-    private static boolean isOn(HttpServletRequest request, String parameter) {
+    private static boolean isEnabled(HttpServletRequest request, String parameter) {
         String value = request.getParameter(parameter);
         return value != null && !value.equals("false");
     }
 
-    private static ResponseEntity<Object> file(Object definitions, @Nullable String download) {
-        ResponseEntity.BodyBuilder answer = ResponseEntity.ok();
+    private static ResponseEntity<Object> fileResponse(Object definitions, @Nullable String download) {
+        ResponseEntity.BodyBuilder response = ResponseEntity.ok();
         if (download != null) {
             String name = download.replaceAll("[^A-Za-z0-9._-]", "_");
-            answer.header("Content-Disposition", "attachment; filename=" + name);
+            response.header("Content-Disposition", "attachment; filename=" + name);
         }
-        return answer.body(definitions);
+        return response.body(definitions);
     }
 }

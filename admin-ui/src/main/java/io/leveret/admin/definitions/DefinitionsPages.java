@@ -34,10 +34,10 @@ class DefinitionsPages {
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
-    private final BackgroundImports background;
+    private final BackgroundImports backgroundImports;
 
-    DefinitionsPages(BrokerQueries queries, BrokerCommands commands, BackgroundImports background) {
-        this.background = background;
+    DefinitionsPages(BrokerQueries queries, BrokerCommands commands, BackgroundImports backgroundImports) {
+        this.backgroundImports = backgroundImports;
         this.queries = queries;
         this.commands = commands;
     }
@@ -46,13 +46,13 @@ class DefinitionsPages {
     @RequiresTag(Tag.ADMINISTRATOR)
     String page(
             @ModelAttribute("frame") PageFrame frame, Model model, SignedInUser user, HttpServletResponse response) {
-        model.addAllAttributes(background.takeOutcome(user.identity()));
-        boolean isAwaited = background.isAwaitedBy(user.identity());
-        if (isAwaited) {
+        model.addAllAttributes(backgroundImports.takeOutcome(user.identity()));
+        boolean hasPendingImport = backgroundImports.hasImportFor(user.identity());
+        if (hasPendingImport) {
             response.setIntHeader("Refresh", REFRESH_SECONDS);
         }
-        model.addAttribute("awaited", isAwaited);
-        model.addAttribute("imports", DefinitionsUpload.underWay(queries));
+        model.addAttribute("awaited", hasPendingImport);
+        model.addAttribute("imports", DefinitionsUpload.importsInProgress(queries));
         model.addAttribute("vhosts", frame.vhosts());
         return "definitions/page";
     }
@@ -70,7 +70,7 @@ class DefinitionsPages {
 
     @PostMapping("/definitions")
     @RequiresTag(Tag.ADMINISTRATOR)
-    String load(
+    String importDefinitions(
             @RequestParam MultipartFile file,
             @RequestParam(defaultValue = "") String into,
             @RequestParam(name = "dry-run", defaultValue = "false") boolean isDryRun,
@@ -80,35 +80,38 @@ class DefinitionsPages {
             throws IOException {
         byte[] bytes = file.getBytes();
         String name = String.valueOf(file.getOriginalFilename());
-        if (!background.start(user.identity(), () -> outcome(name, bytes, into, isDryRun))) {
+        if (!backgroundImports.start(user.identity(), () -> runImport(name, bytes, into, isDryRun))) {
             flash.addFlashAttribute(
                     "refused", "Another import is in progress. Upload the file again when it has finished.");
         }
         return "redirect:/definitions";
     }
 
-    private Map<String, Object> outcome(String name, byte[] file, String into, boolean isDryRun) {
+    private Map<String, Object> runImport(String name, byte[] file, String vhost, boolean isDryRun) {
         try {
             DefinitionsUpload upload = new DefinitionsUpload(
-                    into, JsonBody.packed(file, "the file is not JSON").fields());
-            ImportReport report = isDryRun ? upload.dryRun(queries) : imported(upload);
-            String done = isDryRun ? "Nothing was changed. An import of %s would give: %s." : "Imported %s: %s.";
-            return Map.of("done", done.formatted(name, report.summary()), "report", report);
-        } catch (ApiException refused) {
-            return Map.of("refused", String.valueOf(refused.getMessage()));
-        } catch (BrokerRefusedException refused) {
-            JsonNode report = Json.parse(refused.body()).path("report");
+                    vhost,
+                    JsonBody.withRawElements(file, "the file is not JSON").fields());
+            ImportReport report = isDryRun ? upload.dryRun(queries) : applyImport(upload);
+            String messageFormat =
+                    isDryRun ? "Nothing was changed. An import of %s would give: %s." : "Imported %s: %s.";
+            return Map.of("done", messageFormat.formatted(name, report.summary()), "report", report);
+        } catch (ApiException e) {
+            return Map.of("refused", String.valueOf(e.getMessage()));
+        } catch (BrokerRefusedException e) {
+            JsonNode report = Json.parse(e.body()).path("report");
             return report.isObject()
                     ? Map.of(
                             "refused",
                             "Correct the refused objects in the report below.",
                             "report",
-                            Json.view(report, ImportReport.class))
-                    : Map.of("refused", String.valueOf(refused.getMessage()));
+                            Json.fromTree(report, ImportReport.class))
+                    : Map.of("refused", String.valueOf(e.getMessage()));
         }
     }
 
-    private ImportReport imported(DefinitionsUpload upload) {
-        return Json.view(Json.parse(commands.apply(upload.reportedImport()).body()), ImportReport.class);
+    private ImportReport applyImport(DefinitionsUpload upload) {
+        return Json.fromTree(
+                Json.parse(commands.apply(upload.importWithReport()).body()), ImportReport.class);
     }
 }

@@ -15,23 +15,23 @@ import java.util.Map;
  */
 record DefinitionsUpload(String vhost, Map<String, Object> definitions) {
     /** The imports that the nodes are making. */
-    static List<ImportProgress> underWay(BrokerQueries queries) {
+    static List<ImportProgress> importsInProgress(BrokerQueries queries) {
         return queries.list(ControlPath.of("imports"), ImportProgress.class);
     }
 
     /** Asks what an import would do. That is no change, so the history does not have it. */
     ImportReport dryRun(BrokerQueries queries) {
-        return queries.ask(path().with("dry-run", "true"), definitions, ImportReport.class);
+        return queries.query(path().with("dry-run", "true"), definitions, ImportReport.class);
     }
 
     /** The import whose answer has no body. */
     Mutation plainImport() {
-        return Mutation.act(
+        return Mutation.action(
                 "import", new Mutation.Subject("definitions", vhost, "all", path()), "POST", path(), definitions);
     }
 
     /** The import whose answer is its report. */
-    Mutation reportedImport() {
+    Mutation importWithReport() {
         return plainImport().with("report", "true");
     }
 

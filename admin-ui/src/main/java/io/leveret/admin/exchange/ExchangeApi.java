@@ -46,7 +46,7 @@ class ExchangeApi {
     Object exchanges(HttpServletRequest request, SignedInUser user) {
         List<ExchangeView> exchanges =
                 queries.list(SampleWindows.of(request, ControlPath.of("exchanges")), ExchangeView.class);
-        return ListQuery.of(request).apply(VhostFilter.in(exchanges, ExchangeView::vhost, user::maySee));
+        return ListQuery.of(request).apply(VhostFilter.filter(exchanges, ExchangeView::vhost, user::maySee));
     }
 
     @GetMapping("/exchanges/{vhost}")
@@ -58,7 +58,7 @@ class ExchangeApi {
     @GetMapping("/exchanges/{vhost}/{name}")
     Object exchange(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
         ControlPath path = SampleWindows.of(request, ExchangeMutations.path(vhost, name));
-        return ListQuery.columns(request, ApiException.found(queries.find(path, ExchangeView.class)));
+        return ListQuery.selectColumns(request, ApiException.orNotFound(queries.find(path, ExchangeView.class)));
     }
 
     @PutMapping("/exchanges/{vhost}/{name}")
@@ -99,16 +99,16 @@ class ExchangeApi {
             @PathVariable String vhost,
             @PathVariable String name,
             @RequestBody(required = false) byte @Nullable [] body) {
-        return published(vhost, name, body);
+        return publishMessage(vhost, name, body);
     }
 
     /** Two slashes name the default exchange, whose name is empty. */
     @PostMapping("/exchanges/{vhost}//publish")
     ResponseEntity<Object> publish(@PathVariable String vhost, @RequestBody(required = false) byte @Nullable [] body) {
-        return published(vhost, Formats.DEFAULT_EXCHANGE, body);
+        return publishMessage(vhost, Formats.DEFAULT_EXCHANGE, body);
     }
 
-    private ResponseEntity<Object> published(String vhost, String name, byte @Nullable [] body) {
+    private ResponseEntity<Object> publishMessage(String vhost, String name, byte @Nullable [] body) {
         JsonBody message = JsonBody.of(body).require("properties", "routing_key", "payload", "payload_encoding");
         if (!(message.get("payload") instanceof String payload)) {
             throw ApiException.badRequest("payload_not_string");
@@ -120,10 +120,10 @@ class ExchangeApi {
         PublishRequest request = new PublishRequest(
                 message.object("properties"),
                 message.text("routing_key", ""),
-                encoding.equals("base64") ? base64(payload) : payload,
+                encoding.equals("base64") ? normalizeBase64(payload) : payload,
                 encoding);
-        CommandResponse answer = commands.apply(ExchangeMutations.publish(vhost, name, request));
-        Map<String, Object> outcome = Json.object(answer.body());
+        CommandResponse response = commands.apply(ExchangeMutations.publish(vhost, name, request));
+        Map<String, Object> outcome = Json.parseObject(response.body());
         // Clients compare the answer with {"routed":true}, so "confirmed" is only added when it is false.
         outcome.remove("confirmed", true);
         if (outcome.containsKey("confirmed")) {
@@ -131,14 +131,14 @@ class ExchangeApi {
             outcome.put("reason", "Unable to publish message. Check queue limits.");
             return ResponseEntity.badRequest().body(outcome);
         }
-        return ResponseEntity.status(answer.status()).body(outcome);
+        return ResponseEntity.status(response.status()).body(outcome);
     }
 
     /** Line breaks are allowed, because the command base64 writes them. So is missing padding, unlike in RabbitMQ. */
-    private static String base64(String payload) {
-        String letters = payload.replaceAll("[ \\t\\r\\n]+", "");
-        JsonBody.requireBase64(letters);
-        return letters;
+    private static String normalizeBase64(String payload) {
+        String stripped = payload.replaceAll("[ \\t\\r\\n]+", "");
+        JsonBody.requireBase64(stripped);
+        return stripped;
     }
 
     private Object bindings(ControlPath path, HttpServletRequest request) {

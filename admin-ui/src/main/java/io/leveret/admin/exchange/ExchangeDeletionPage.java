@@ -26,7 +26,7 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 @Page
 class ExchangeDeletionPage {
     private static final String PATH = "/exchange/delete";
-    private static final int BINDINGS_SHOWN = 20;
+    private static final int MAX_DISPLAYED_BINDINGS = 20;
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -41,9 +41,9 @@ class ExchangeDeletionPage {
     }
 
     @GetMapping(PATH)
-    String ask(
+    String showConfirmation(
             @RequestParam String in, @RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
-        NoAccessException.unlessVisible(frame.user(), in);
+        NoAccessException.requireVhostAccess(frame.user(), in);
         ExchangeView exchange = queries.get(ExchangeMutations.path(in, name), ExchangeView.class);
         Bindings bindings = bindings(in, name);
         List<ExchangeView.Incoming> publishers = exchange.incoming();
@@ -64,7 +64,7 @@ class ExchangeDeletionPage {
             @RequestParam(defaultValue = "0") int seen,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
-        NoAccessException.unlessVisible(frame.user(), in);
+        NoAccessException.requireVhostAccess(frame.user(), in);
         try {
             int count = bindings(in, name).size();
             if (count > seen) {
@@ -76,8 +76,8 @@ class ExchangeDeletionPage {
                     "done",
                     "Exchange " + name + " in " + in + " is deleted, with " + Formats.count(count, "binding") + ".");
             flash.addFlashAttribute("doneLink", Paths.history("exchange", in, name));
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute("refused", e.error().reason());
         }
         return "redirect:/exchanges";
     }
@@ -87,15 +87,15 @@ class ExchangeDeletionPage {
 
     private Bindings bindings(String vhost, String name) {
         ControlPath path = ExchangeMutations.path(vhost, name);
-        BindingPage from = queries.get(ExchangeMutations.outgoing(path, "", 1), BindingPage.class);
+        BindingPage outgoing = queries.get(ExchangeMutations.outgoingBindingsPath(path, "", 1), BindingPage.class);
         // One that leads back to the exchange is in both lists.
-        List<BindingView> to = queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
+        List<BindingView> incoming = queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
                 .filter(binding -> !binding.source().equals(name))
                 .toList();
         return new Bindings(
-                from.total() + to.size(),
-                Stream.concat(from.bindings().stream(), to.stream())
-                        .limit(BINDINGS_SHOWN)
+                outgoing.total() + incoming.size(),
+                Stream.concat(outgoing.bindings().stream(), incoming.stream())
+                        .limit(MAX_DISPLAYED_BINDINGS)
                         .toList());
     }
 }

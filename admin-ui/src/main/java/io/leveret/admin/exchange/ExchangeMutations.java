@@ -16,23 +16,23 @@ final class ExchangeMutations {
     }
 
     /** A page of the bindings from an exchange, whose destination or routing key has the text. There may be one for each queue. */
-    static ControlPath outgoing(ControlPath exchange, String text, int page) {
+    static ControlPath outgoingBindingsPath(ControlPath exchange, String filter, int page) {
         return exchange.plus("bindings", "source", "page")
                 .with("page", Integer.toString(page))
-                .with("text", text);
+                .with("text", filter);
     }
 
     static Mutation declare(String vhost, String name, ExchangeDeclaration declaration) {
         return Mutation.put(KIND, vhost, name, path(vhost, name), declaration);
     }
 
-    static Mutation delete(String vhost, String name, boolean isOnlyUnused) {
+    static Mutation delete(String vhost, String name, boolean ifUnused) {
         Mutation delete = Mutation.delete(KIND, vhost, name, path(vhost, name));
-        return isOnlyUnused ? delete.with("if-unused", "true") : delete;
+        return ifUnused ? delete.with("if-unused", "true") : delete;
     }
 
     static Mutation publish(String vhost, String name, PublishRequest request) {
-        return Mutation.act(
+        return Mutation.action(
                 "publish to",
                 new Mutation.Subject(KIND, vhost, name, null),
                 "POST",

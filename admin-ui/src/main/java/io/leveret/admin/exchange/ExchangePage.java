@@ -87,7 +87,7 @@ class ExchangePage {
 
     /** Takes the name from the query, for names that cannot be part of a path. */
     @GetMapping("/exchange")
-    String oddExchange(
+    String exchangeByQuery(
             @RequestParam String vhost,
             @RequestParam String name,
             @ModelAttribute("frame") PageFrame frame,
@@ -96,7 +96,7 @@ class ExchangePage {
     }
 
     private String page(String vhost, String name, PageFrame frame, Model model) {
-        NoAccessException.unlessVisible(frame.user(), vhost);
+        NoAccessException.requireVhostAccess(frame.user(), vhost);
         ControlPath path = ExchangeMutations.path(vhost, name);
         ExchangeView exchange = queries.get(path, ExchangeView.class);
         model.addAttribute("row", new ExchangePages.ExchangeRow(exchange));
@@ -107,7 +107,7 @@ class ExchangePage {
                 incoming == null
                         ? List.of()
                         : incoming.stream().map(PublisherRow::new).toList());
-        model.addAttribute("from", outgoing(path, frame.query()));
+        model.addAttribute("from", outgoingBindings(path, frame.query()));
         model.addAttribute(
                 "to",
                 queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
@@ -118,11 +118,12 @@ class ExchangePage {
         return "exchange/page";
     }
 
-    private TableList<BindingRow> outgoing(ControlPath exchange, PageQuery query) {
+    private TableList<BindingRow> outgoingBindings(ControlPath exchange, PageQuery query) {
         BindingPage page = queries.get(
-                ExchangeMutations.outgoing(exchange, query.value("bound"), TableList.number(query.value("page"), 1)),
+                ExchangeMutations.outgoingBindingsPath(
+                        exchange, query.value("bound"), TableList.parseIntOrDefault(query.value("page"), 1)),
                 BindingPage.class);
-        return TableList.cutElsewhere(
+        return TableList.ofPage(
                 page.bindings().stream().map(BindingRow::to).toList(),
                 page.total(),
                 page.matching(),
@@ -132,16 +133,16 @@ class ExchangePage {
     }
 
     @PostMapping("/exchange")
-    String change(
+    String submit(
             @RequestParam("in") String vhost,
             @RequestParam String name,
             @RequestParam("do") String what,
             @RequestParam Map<String, String> fields,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
-        NoAccessException.unlessVisible(frame.user(), vhost);
+        NoAccessException.requireVhostAccess(frame.user(), vhost);
         SubmittedForm form = SubmittedForm.of(what, fields);
-        form.keep(flash);
+        form.saveTo(flash);
         try {
             switch (what) {
                 case "bind" -> bind(vhost, name, fields, flash);
@@ -149,15 +150,15 @@ class ExchangePage {
                 case "publish" -> publish(vhost, name, fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no action “" + what + "”.");
             }
-        } catch (InvalidFormFieldException wrong) {
-            form.refused(wrong).keep(flash);
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+        } catch (InvalidFormFieldException e) {
+            form.withError(e).saveTo(flash);
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute("refused", e.error().reason());
         }
         return "redirect:" + Paths.exchange(vhost, name);
     }
 
-    private static String letter(Map<String, String> fields) {
+    private static String destinationKind(Map<String, String> fields) {
         return "exchange".equals(fields.get("kind")) ? "e" : "q";
     }
 
@@ -165,23 +166,22 @@ class ExchangePage {
         String destination = fields.getOrDefault("destination", "");
         BindingDeclaration declaration =
                 new BindingDeclaration(fields.getOrDefault("routing_key", ""), FormPairs.of(fields, "arguments"));
-        commands.apply(BindingMutations.bind(vhost, name, letter(fields), destination, declaration));
+        commands.apply(BindingMutations.bind(vhost, name, destinationKind(fields), destination, declaration));
         flash.addFlashAttribute("done", "Bound to " + destination + ".");
     }
 
     private void unbind(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String destination = fields.getOrDefault("destination", "");
-        Confirmation.beforeUnbinding(name, destination, Paths.exchange(vhost, name))
-                .askUnlessConfirmed(fields);
-        commands.apply(
-                BindingMutations.unbind(vhost, name, letter(fields), destination, fields.getOrDefault("key", "~")));
+        Confirmation.forUnbind(name, destination, Paths.exchange(vhost, name)).requireConfirmed(fields);
+        commands.apply(BindingMutations.unbind(
+                vhost, name, destinationKind(fields), destination, fields.getOrDefault("key", "~")));
         flash.addFlashAttribute("done", "Unbound from " + destination + ".");
     }
 
     private void publish(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         PublishRequest message = FormMessage.of(fields, fields.getOrDefault("routing_key", ""));
-        CommandResponse answer = commands.apply(ExchangeMutations.publish(vhost, name, message));
-        JsonNode outcome = Json.parse(answer.body());
+        CommandResponse response = commands.apply(ExchangeMutations.publish(vhost, name, message));
+        JsonNode outcome = Json.parse(response.body());
         if (!outcome.path("routed").asBoolean(false)) {
             flash.addFlashAttribute("refused", "The message was routed to no queue.");
         } else if (outcome.path("confirmed").asBoolean(true)) {

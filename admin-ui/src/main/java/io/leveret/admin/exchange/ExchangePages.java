@@ -45,12 +45,12 @@ class ExchangePages {
             "name",
             (row, text, parameters) -> text.test(row.name()));
 
-    private static final List<ColumnSelection.Column> OFFERED = List.of(
-            ColumnSelection.usual("vhost", "Virtual host"),
-            ColumnSelection.usual("type", "Type"),
-            ColumnSelection.usual("features", "Features"),
-            ColumnSelection.usual("in", "In /s"),
-            ColumnSelection.usual("out", "Out /s"));
+    private static final List<ColumnSelection.Column> AVAILABLE_COLUMNS = List.of(
+            ColumnSelection.visibleByDefault("vhost", "Virtual host"),
+            ColumnSelection.visibleByDefault("type", "Type"),
+            ColumnSelection.visibleByDefault("features", "Features"),
+            ColumnSelection.visibleByDefault("in", "In /s"),
+            ColumnSelection.visibleByDefault("out", "Out /s"));
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -131,7 +131,7 @@ class ExchangePages {
                 .toList();
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
         model.addAttribute("editor", ExchangeHints.EDITOR);
-        model.addAttribute("columns", ColumnSelection.of("exchanges", OFFERED, request));
+        model.addAttribute("columns", ColumnSelection.of("exchanges", AVAILABLE_COLUMNS, request));
         return "exchange/list";
     }
 
@@ -141,10 +141,10 @@ class ExchangePages {
             @RequestParam Map<String, String> fields,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
-        NoAccessException.unlessVisible(frame.user(), in);
+        NoAccessException.requireVhostAccess(frame.user(), in);
         SubmittedForm form = SubmittedForm.of("add", fields);
-        if (ExchangeHints.EDITOR.isPressed(form)) {
-            ExchangeHints.EDITOR.pressed(form).keep(flash);
+        if (ExchangeHints.EDITOR.hasEditAction(form)) {
+            ExchangeHints.EDITOR.applyEditAction(form).saveTo(flash);
             return "redirect:/exchanges";
         }
         String name = form.value("name");
@@ -154,15 +154,15 @@ class ExchangePages {
                     !form.value("durable").equals("false"),
                     form.value("autoDelete").equals("true"),
                     form.value("internal").equals("true"),
-                    ExchangeHints.EDITOR.read(form));
+                    ExchangeHints.EDITOR.parse(form));
             boolean isNew = commands.apply(ExchangeMutations.declare(in, name, declaration))
                     .isCreated();
             flash.addFlashAttribute(
                     "done", "Exchange " + name + " in " + in + (isNew ? " is declared." : " already exists."));
-        } catch (InvalidFormFieldException wrong) {
-            form.refused(wrong).keep(flash);
-        } catch (BrokerRefusedException refused) {
-            form.refused(refused).keep(flash);
+        } catch (InvalidFormFieldException e) {
+            form.withError(e).saveTo(flash);
+        } catch (BrokerRefusedException e) {
+            form.withError(e).saveTo(flash);
         }
         return "redirect:/exchanges";
     }

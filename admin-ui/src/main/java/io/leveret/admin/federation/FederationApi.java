@@ -34,7 +34,7 @@ class FederationApi {
     @RequiresTag(Tag.MONITORING)
     Object links(HttpServletRequest request, SignedInUser user) {
         List<FederationLinkView> links = queries.list(ControlPath.of("federation-links"), FederationLinkView.class);
-        return ListQuery.of(request).apply(VhostFilter.in(links, FederationLinkView::vhost, user::maySee));
+        return ListQuery.of(request).apply(VhostFilter.filter(links, FederationLinkView::vhost, user::maySee));
     }
 
     @GetMapping("/federation-links/{vhost}")

@@ -23,13 +23,13 @@ final class FederationMutations {
         return Mutation.delete(COMPONENT, vhost, name, path(vhost, name));
     }
 
-    /** @param id of the link */
-    static Mutation restart(String vhost, String id) {
-        return Mutation.act(
+    /** @param linkId of the link */
+    static Mutation restart(String vhost, String linkId) {
+        return Mutation.action(
                 "restart",
-                new Mutation.Subject("federation-link", vhost, id, ControlPath.of("federation-links", vhost)),
+                new Mutation.Subject("federation-link", vhost, linkId, ControlPath.of("federation-links", vhost)),
                 "POST",
-                ControlPath.of("federation-links", vhost, id, "restart"),
+                ControlPath.of("federation-links", vhost, linkId, "restart"),
                 null);
     }
 }

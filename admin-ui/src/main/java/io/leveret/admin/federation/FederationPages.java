@@ -25,8 +25,8 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 /** Admin &gt; Federation: the links with their states, the upstreams, and a form for a new upstream. */
 @Page
 class FederationPages {
-    private static final List<String> TEXTS = List.of("uri", "exchange", "queue", "ack-mode");
-    private static final List<String> NUMBERS = List.of("max-hops", "expires");
+    private static final List<String> STRING_KEYS = List.of("uri", "exchange", "queue", "ack-mode");
+    private static final List<String> NUMERIC_KEYS = List.of("max-hops", "expires");
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -42,25 +42,25 @@ class FederationPages {
         model.addAttribute(
                 "rows",
                 queries.list(ControlPath.of("federation-links"), FederationLinkView.class).stream()
-                        .filter(each -> frame.shows(each.vhost()))
-                        .map(each -> new LinkRow(each, frame.cluster()))
+                        .filter(link -> frame.shows(link.vhost()))
+                        .map(link -> new LinkRow(link, frame.cluster()))
                         .toList());
         model.addAttribute(
                 "upstreams",
                 queries.list(ControlPath.of("parameters", "federation-upstream"), ParameterView.class).stream()
-                        .filter(each -> frame.shows(each.vhost()))
+                        .filter(parameter -> frame.shows(parameter.vhost()))
                         .toList());
         return "federation/list";
     }
 
     @PostMapping("/federation")
     @RequiresTag(Tag.POLICYMAKER)
-    String change(
+    String submit(
             @RequestParam Map<String, String> fields,
             @RequestParam String vhost,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
-        NoAccessException.unlessPolicies(frame.user(), vhost);
+        NoAccessException.requirePolicyAccess(frame.user(), vhost);
         String name = fields.getOrDefault("name", "");
         try {
             switch (fields.getOrDefault("do", "")) {
@@ -71,7 +71,7 @@ class FederationPages {
                                             + "unless resource-cleanup-mode is never.",
                                     "Delete upstream",
                                     "/federation")
-                            .askUnlessConfirmed(fields);
+                            .requireConfirmed(fields);
                     commands.apply(FederationMutations.delete(vhost, name));
                     flash.addFlashAttribute("done", "The upstream " + name + " is deleted.");
                 }
@@ -81,8 +81,8 @@ class FederationPages {
                 }
                 default -> save(fields, vhost, name.strip(), flash);
             }
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute("refused", e.error().reason());
         }
         return "redirect:/federation";
     }
@@ -93,13 +93,13 @@ class FederationPages {
             return;
         }
         Map<String, Object> definition = new LinkedHashMap<>();
-        TEXTS.forEach(key -> {
+        STRING_KEYS.forEach(key -> {
             String value = fields.getOrDefault(key, "").strip();
             if (!value.isEmpty()) {
                 definition.put(key, value);
             }
         });
-        for (String key : NUMBERS) {
+        for (String key : NUMERIC_KEYS) {
             String value = fields.getOrDefault(key, "").strip();
             if (!value.isEmpty() && !value.matches("[0-9]{1,15}")) {
                 flash.addFlashAttribute("refused", key + " must be a number.");

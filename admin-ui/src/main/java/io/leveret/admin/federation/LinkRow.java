@@ -13,8 +13,9 @@ public record LinkRow(FederationLinkView link, ClusterState cluster) {
     }
 
     public String there() {
-        String what = link.queue() != null ? "queue " + link.upstreamQueue() : "exchange " + link.upstreamExchange();
-        return link.uri().isEmpty() ? what : what + " at " + link.uri();
+        String upstream =
+                link.queue() != null ? "queue " + link.upstreamQueue() : "exchange " + link.upstreamExchange();
+        return link.uri().isEmpty() ? upstream : upstream + " at " + link.uri();
     }
 
     public Pill status() {

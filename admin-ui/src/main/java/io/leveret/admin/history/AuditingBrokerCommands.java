@@ -36,18 +36,18 @@ import tools.jackson.databind.JsonNode;
 class AuditingBrokerCommands implements BrokerCommands {
     private static final Logger LOG = LoggerFactory.getLogger(AuditingBrokerCommands.class);
 
-    private static final int JSON_CHARS_MAX = 200_000;
-    private static final int REASON_CHARS_MAX = 2_000;
+    private static final int MAX_JSON_CHARS = 200_000;
+    private static final int MAX_REASON_CHARS = 2_000;
 
-    private final NodeClient nodes;
+    private final NodeClient nodeClient;
     private final List<ClusterCache> caches;
     private final HistoryWriter changes;
     private final Caller caller;
     private final Clock clock;
 
     AuditingBrokerCommands(
-            NodeClient nodes, List<ClusterCache> caches, HistoryWriter changes, Caller caller, Clock clock) {
-        this.nodes = nodes;
+            NodeClient nodeClient, List<ClusterCache> caches, HistoryWriter changes, Caller caller, Clock clock) {
+        this.nodeClient = nodeClient;
         this.caches = List.copyOf(caches);
         this.changes = changes;
         this.caller = caller;
@@ -57,89 +57,91 @@ class AuditingBrokerCommands implements BrokerCommands {
     @Override
     public CommandResponse apply(Mutation mutation) {
         String id = UUID.randomUUID().toString();
-        Change change = saved(
-                new Change(id, clock.instant(), caller.name(), caller.via(), mutation, present(mutation)), mutation);
+        Change change = recordStart(
+                new Change(id, clock.instant(), caller.name(), caller.via(), mutation, fetchCurrentState(mutation)),
+                mutation);
         try {
-            CommandResponse answer =
-                    sent(mutation.header(TimelineEntry.ID_HEADER, id).header(TimelineEntry.VIA_HEADER, caller.via()));
-            ended(change, Change.Outcome.DONE, null, present(mutation));
-            return answer;
-        } catch (BrokerRefusedException refused) {
-            ended(change, Change.Outcome.REFUSED, refused.getMessage(), null);
-            throw refused;
-        } catch (BrokerUnavailableException unavailable) {
-            ended(change, Change.Outcome.UNAVAILABLE, unavailable.getMessage(), null);
-            throw unavailable;
-        } catch (UnknownOutcomeException unknown) {
-            ended(change, Change.Outcome.UNKNOWN, unknown.getMessage(), null);
-            throw unknown;
+            CommandResponse response = send(mutation.withHeader(TimelineEntry.ID_HEADER, id)
+                    .withHeader(TimelineEntry.VIA_HEADER, caller.via()));
+            recordOutcome(change, Change.Outcome.DONE, null, fetchCurrentState(mutation));
+            return response;
+        } catch (BrokerRefusedException e) {
+            recordOutcome(change, Change.Outcome.REFUSED, e.getMessage(), null);
+            throw e;
+        } catch (BrokerUnavailableException e) {
+            recordOutcome(change, Change.Outcome.UNAVAILABLE, e.getMessage(), null);
+            throw e;
+        } catch (UnknownOutcomeException e) {
+            recordOutcome(change, Change.Outcome.UNKNOWN, e.getMessage(), null);
+            throw e;
         }
     }
 
     /** Clears the caches whatever the result is, because even a change without an answer may have been made. */
-    private CommandResponse sent(Mutation mutation) {
+    private CommandResponse send(Mutation mutation) {
         try {
-            return nodes.apply(mutation);
+            return nodeClient.apply(mutation);
         } finally {
             caches.forEach(ClusterCache::clear);
         }
     }
 
     /** The current definition of the object; null when it does not exist. */
-    private @Nullable String present(Mutation mutation) {
-        ControlPath readable = mutation.subject().readable();
-        if (readable == null) {
+    private @Nullable String fetchCurrentState(Mutation mutation) {
+        ControlPath statePath = mutation.subject().statePath();
+        if (statePath == null) {
             return null;
         }
         try {
-            JsonNode object = nodes.getIfSmall(readable.withoutStatistics(), JSON_CHARS_MAX)
+            JsonNode object = nodeClient
+                    .getIfSmall(statePath.withoutStatistics(), MAX_JSON_CHARS)
                     .orElse(null);
             if (object == null) {
                 return TimelineEntry.Result.NOT_STORED;
             }
-            PasswordRedactor.hideIn(object);
+            PasswordRedactor.redactInPlace(object);
             String text = object.toString();
-            return text.length() > JSON_CHARS_MAX ? TimelineEntry.Result.NOT_STORED : text;
-        } catch (BrokerRefusedException absent) {
+            return text.length() > MAX_JSON_CHARS ? TimelineEntry.Result.NOT_STORED : text;
+        } catch (BrokerRefusedException e) {
             return null;
-        } catch (BrokerUnavailableException unknown) {
+        } catch (BrokerUnavailableException e) {
             return TimelineEntry.Result.NOT_STORED;
         }
     }
 
-    private @Nullable Change saved(Change change, Mutation mutation) {
+    private @Nullable Change recordStart(Change change, Mutation mutation) {
         try {
-            changes.begin(change);
+            changes.insert(change);
             return change;
-        } catch (DataAccessException | TransactionException broken) {
+        } catch (DataAccessException | TransactionException e) {
             LOG.error(
                     "The history database has failed. This change is not recorded: {} {} {}",
                     mutation.verb(),
                     mutation.subject().kind(),
                     mutation.subject().name(),
-                    broken);
+                    e);
             return null;
         }
     }
 
-    private void ended(
+    private void recordOutcome(
             @Nullable Change change, Change.Outcome outcome, @Nullable String reason, @Nullable String after) {
         if (change == null) {
             return;
         }
-        String shown = reason == null ? null : cut(PasswordRedactor.hiddenIn(reason));
+        String redactedReason = reason == null ? null : truncate(PasswordRedactor.redact(reason));
         try {
-            changes.end(change.entryId(), row -> row.ended(outcome, shown, after));
-        } catch (DataAccessException | TransactionException broken) {
+            changes.complete(change.entryId(), row -> row.complete(outcome, redactedReason, after));
+        } catch (DataAccessException | TransactionException e) {
             LOG.error(
                     "The history database has failed. The result of a change is not recorded: {} {}",
                     outcome,
-                    Json.text(change.name()),
-                    broken);
+                    Json.serialize(change.name()),
+                    e);
         }
     }
 
-    private static String cut(String reason) {
-        return reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) : reason;
+    private static String truncate(String reason) {
+        return reason.length() > MAX_REASON_CHARS ? reason.substring(0, MAX_REASON_CHARS) : reason;
     }
 }

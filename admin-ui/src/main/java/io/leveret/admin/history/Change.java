@@ -103,10 +103,10 @@ public class Change {
         this.via = via;
         this.before = before;
         Mutation.Subject subject = mutation.subject();
-        set(new TimelineEntry.Action(mutation.verb(), subject.kind(), subject.vhost(), subject.name()));
+        setAction(new TimelineEntry.Action(mutation.verb(), subject.kind(), subject.vhost(), subject.name()));
     }
 
-    private void set(TimelineEntry.Action action) {
+    private void setAction(TimelineEntry.Action action) {
         verb = action.verb();
         kind = action.kind();
         vhost = action.vhost();
@@ -114,7 +114,7 @@ public class Change {
     }
 
     /** Makes this row the copy of an entry. */
-    Change copy(TimelineEntry entry) {
+    Change copyFrom(TimelineEntry entry) {
         entryId = entry.id();
         topic = entry.topic();
         madeAt = Instant.ofEpochMilli(entry.time());
@@ -122,24 +122,25 @@ public class Change {
         userName = entry.author().user();
         via = entry.author().via();
         node = entry.author().node();
-        set(entry.action());
+        setAction(entry.action());
         before = entry.result().before();
-        queues = entry.queues().isEmpty() ? null : Json.text(entry.queues());
-        Outcome known = Stream.of(Outcome.values())
-                .filter(each -> each.name().equalsIgnoreCase(entry.result().outcome()))
+        queues = entry.queues().isEmpty() ? null : Json.serialize(entry.queues());
+        Outcome parsedOutcome = Stream.of(Outcome.values())
+                .filter(outcome ->
+                        outcome.name().equalsIgnoreCase(entry.result().outcome()))
                 .findAny()
                 .orElse(Outcome.UNKNOWN);
-        ended(known, entry.result().reason(), entry.result().after());
+        complete(parsedOutcome, entry.result().reason(), entry.result().after());
         return this;
     }
 
-    boolean isCopy() {
+    boolean isImported() {
         return !node.isEmpty();
     }
 
     /** Of the versions that several nodes have recorded, the one that sorts first stays. */
-    boolean isReplacedBy(TimelineEntry entry) {
-        return topic != null && (!isCopy() || entry.order() < listedAt.toEpochMilli());
+    boolean isSupersededBy(TimelineEntry entry) {
+        return topic != null && (!isImported() || entry.order() < listedAt.toEpochMilli());
     }
 
     /** The kind is left out, because the pages of release 1.0.0 have other words for some. */
@@ -152,12 +153,12 @@ public class Change {
     }
 
     /** Gives a row of release 1.0.0 the id of the entry for the same request. */
-    Change adopt(TimelineEntry entry) {
+    Change linkTo(TimelineEntry entry) {
         entryId = entry.id();
         return this;
     }
 
-    TimelineEntry entry() {
+    TimelineEntry toEntry() {
         return new TimelineEntry(
                 entryId(),
                 listedAt.toEpochMilli(),
@@ -167,10 +168,10 @@ public class Change {
                 new TimelineEntry.Action(verb, kind, vhost, name),
                 new TimelineEntry.Result(
                         outcome.name().toLowerCase(Locale.ROOT),
-                        reason == null ? null : PasswordRedactor.hiddenIn(reason),
+                        reason == null ? null : PasswordRedactor.redact(reason),
                         before,
                         after),
-                queues == null ? List.of() : List.of(Json.view(Json.parse(queues), QueueSet[].class)));
+                queues == null ? List.of() : List.of(Json.fromTree(Json.parse(queues), QueueSet[].class)));
     }
 
     /** The id in the timeline, or else the number of the row. */
@@ -178,10 +179,10 @@ public class Change {
         return entryId == null ? String.valueOf(id) : entryId;
     }
 
-    void ended(Outcome how, @Nullable String why, @Nullable String afterwards) {
-        outcome = how;
-        reason = why;
-        after = afterwards;
+    void complete(Outcome newOutcome, @Nullable String newReason, @Nullable String stateAfter) {
+        outcome = newOutcome;
+        reason = newReason;
+        after = stateAfter;
     }
 
     public @Nullable Long id() {

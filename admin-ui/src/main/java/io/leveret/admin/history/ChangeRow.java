@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
  */
 public record ChangeRow(Change change, TimelineEntry entry) {
     ChangeRow(Change change) {
-        this(change, change.entry());
+        this(change, change.toEntry());
     }
 
     /** A key whose value differs; a missing value is empty. */
@@ -58,26 +58,26 @@ public record ChangeRow(Change change, TimelineEntry entry) {
 
     /** A line for each set of queues. */
     public List<String> queues() {
-        return entry.queues().stream().map(ChangeRow::line).toList();
+        return entry.queues().stream().map(ChangeRow::describe).toList();
     }
 
-    private static String line(QueueSet set) {
+    private static String describe(QueueSet set) {
         String line = QueueSet.text(set.effect(), set.count())
                 + (set.vhost().isEmpty() ? " in other vhosts" : " in " + set.vhost());
-        int more = set.count() - set.names().size();
+        int omittedCount = set.count() - set.names().size();
         return set.names().isEmpty()
                 ? line
                 : line + ": " + String.join(", ", set.names())
-                        + (more > 0 ? " and " + Formats.number(more) + " more" : "");
+                        + (omittedCount > 0 ? " and " + Formats.number(omittedCount) + " more" : "");
     }
 
     TimelineView view() {
-        return TimelineView.of(entry, shown(change.before()), shown(change.after()));
+        return TimelineView.of(entry, parseRedacted(change.before()), parseRedacted(change.after()));
     }
 
-    private static @Nullable Object shown(@Nullable String json) {
-        String hidden = PasswordRedactor.hiddenInJson(json);
-        return hidden == null ? null : Json.parse(hidden);
+    private static @Nullable Object parseRedacted(@Nullable String json) {
+        String redacted = PasswordRedactor.redactJson(json);
+        return redacted == null ? null : Json.parse(redacted);
     }
 
     public Pill outcome() {
@@ -91,7 +91,7 @@ public record ChangeRow(Change change, TimelineEntry entry) {
     }
 
     public String reason() {
-        return ErrorMessages.inWords(PasswordRedactor.hiddenIn(Objects.requireNonNullElse(change.reason(), "")));
+        return ErrorMessages.inWords(PasswordRedactor.redact(Objects.requireNonNullElse(change.reason(), "")));
     }
 
     public String objectLink() {
@@ -131,42 +131,42 @@ public record ChangeRow(Change change, TimelineEntry entry) {
         if (!isDone()) {
             return List.of();
         }
-        Map<String, Object> before = flat(change.before());
-        Map<String, Object> after = flat(change.after());
+        Map<String, Object> before = flatten(change.before());
+        Map<String, Object> after = flatten(change.after());
         Set<String> keys = new TreeSet<>(before.keySet());
         keys.addAll(after.keySet());
         List<Difference> differences = new ArrayList<>();
         for (String key : keys) {
-            String old = text(before.get(key));
-            String now = text(after.get(key));
-            if (!old.equals(now)) {
-                differences.add(new Difference(key, old, now));
+            String oldValue = formatValue(before.get(key));
+            String newValue = formatValue(after.get(key));
+            if (!oldValue.equals(newValue)) {
+                differences.add(new Difference(key, oldValue, newValue));
             }
         }
         return differences;
     }
 
-    private static Map<String, Object> flat(@Nullable String json) {
-        Map<String, Object> flat = new TreeMap<>();
-        JsonNode state = Json.parse(Objects.requireNonNullElse(PasswordRedactor.hiddenInJson(json), "{}"));
+    private static Map<String, Object> flatten(@Nullable String json) {
+        Map<String, Object> flattened = new TreeMap<>();
+        JsonNode state = Json.parse(Objects.requireNonNullElse(PasswordRedactor.redactJson(json), "{}"));
         // Limits and topic permissions are lists.
         if (state.isArray() && state.size() > 1) {
             return Map.of("all", state.toString());
         }
-        Json.object((state.isArray() ? state.path(0) : state).toString()).forEach((key, value) -> {
+        Json.parseObject((state.isArray() ? state.path(0) : state).toString()).forEach((key, value) -> {
             if (value instanceof Map<?, ?> inner && key.equals("definition")) {
-                inner.forEach((innerKey, innerValue) -> flat.put(String.valueOf(innerKey), innerValue));
+                inner.forEach((innerKey, innerValue) -> flattened.put(String.valueOf(innerKey), innerValue));
             } else if (!key.equals("vhost") && !key.equals("name")) {
-                flat.put(key, value);
+                flattened.put(key, value);
             }
         });
-        return flat;
+        return flattened;
     }
 
-    private static String text(@Nullable Object value) {
+    private static String formatValue(@Nullable Object value) {
         if (value == null) {
             return "";
         }
-        return value instanceof String string ? string : Json.text(value);
+        return value instanceof String string ? string : Json.serialize(value);
     }
 }

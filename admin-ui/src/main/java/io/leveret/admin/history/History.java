@@ -20,11 +20,11 @@ public class History implements DeletionLog {
     private static final int ROWS_PER_READ = 1_000;
 
     private final ChangeRepository changes;
-    private final TimelineImporter copy;
+    private final TimelineImporter importer;
 
-    History(ChangeRepository changes, TimelineImporter copy) {
+    History(ChangeRepository changes, TimelineImporter importer) {
         this.changes = changes;
-        this.copy = copy;
+        this.importer = importer;
     }
 
     /** All objects if {@code kind} is empty, and otherwise all of that kind if {@code name} is empty. */
@@ -35,31 +35,31 @@ public class History implements DeletionLog {
 
     /** The last rows, the newest first, as an administrator may see them. */
     public List<ChangeRow> newest(int count) {
-        copy.catchUp();
+        importer.catchUp();
         return changes.findAllBy(PageRequest.of(0, count, NEWEST_FIRST)).stream()
                 .map(ChangeRow::new)
                 .toList();
     }
 
     /** The last rows that the user may see, the newest first. */
-    Listing seenBy(SignedInUser user, Selection selection, int count) {
-        boolean isCurrent = copy.catchUp();
+    Listing listVisible(SignedInUser user, Selection selection, int count) {
+        boolean isCurrent = importer.catchUp();
         List<ChangeRow> rows = new ArrayList<>();
-        Set<Long> seen = new HashSet<>();
+        Set<Long> seenIds = new HashSet<>();
         Pageable page = PageRequest.of(0, user.isAdministrator() ? count : ROWS_PER_READ, NEWEST_FIRST);
         for (boolean hasMore = true; hasMore && rows.size() < count; page = page.next()) {
-            List<Change> read = read(selection, page);
+            List<Change> batch = readPage(selection, page);
             // A new row moves the others into the next page.
-            read.stream()
-                    .filter(each -> seen.add(each.id()))
-                    .forEach(each -> TimelineAccessFilter.part(each.entry(), user)
-                            .ifPresent(part -> rows.add(new ChangeRow(each, part))));
-            hasMore = read.size() == page.getPageSize();
+            batch.stream()
+                    .filter(change -> seenIds.add(change.id()))
+                    .forEach(change -> TimelineAccessFilter.visiblePart(change.toEntry(), user)
+                            .ifPresent(part -> rows.add(new ChangeRow(change, part))));
+            hasMore = batch.size() == page.getPageSize();
         }
         return new Listing(rows.stream().limit(count).toList(), isCurrent);
     }
 
-    private List<Change> read(Selection selection, Pageable page) {
+    private List<Change> readPage(Selection selection, Pageable page) {
         if (selection.kind().isEmpty()) {
             return changes.findAllBy(page);
         }
@@ -69,22 +69,22 @@ public class History implements DeletionLog {
     }
 
     /** @param id that of the timeline's entry, or the number of a row of this admin */
-    Optional<ChangeRow> byId(String id) {
-        copy.catchUp();
+    Optional<ChangeRow> findById(String id) {
+        importer.catchUp();
         return (id.matches("[0-9]{1,18}") ? changes.findById(Long.parseLong(id)) : changes.findByEntryId(id))
                 .map(ChangeRow::new);
     }
 
     @Override
     public Optional<String> lastDeletion(String kind, String vhost, String name) {
-        copy.catchUp();
+        importer.catchUp();
         try {
             return changes.findByKindAndVhostAndName(kind, vhost, name, PageRequest.of(0, 1, NEWEST_FIRST)).stream()
                     .map(ChangeRow::new)
                     .filter(row -> row.isDone() && row.change().verb().equals("delete"))
                     .map(row -> "It was deleted at " + row.when() + " UTC by " + row.who() + ".")
                     .findFirst();
-        } catch (DataAccessException broken) {
+        } catch (DataAccessException e) {
             // The page says what is missing all the same.
             return Optional.empty();
         }

@@ -22,7 +22,7 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 /** Admin &gt; History: lists the timeline. */
 @Page
 class HistoryPages {
-    private static final int SHOWN = 200;
+    private static final int MAX_ROWS = 200;
 
     private final History history;
     private final BrokerCommands commands;
@@ -39,7 +39,7 @@ class HistoryPages {
             @RequestParam(defaultValue = "") String name,
             @ModelAttribute("frame") PageFrame frame,
             Model model) {
-        History.Listing listing = history.seenBy(frame.user(), new History.Selection(kind, vhost, name), SHOWN);
+        History.Listing listing = history.listVisible(frame.user(), new History.Selection(kind, vhost, name), MAX_ROWS);
         model.addAttribute("rows", listing.rows());
         model.addAttribute("isCurrent", listing.isCurrent());
         model.addAttribute("object", kind.isEmpty() ? "" : kind + " " + name + (vhost.isEmpty() ? "" : " in " + vhost));
@@ -52,7 +52,7 @@ class HistoryPages {
      */
     @PostMapping("/history/{id}/undo")
     String undo(@PathVariable String id, @ModelAttribute("frame") PageFrame frame, RedirectAttributes flash) {
-        ChangeRow row = history.byId(id).orElse(null);
+        ChangeRow row = history.findById(id).orElse(null);
         if (row == null || !row.mayRollBack()) {
             flash.addFlashAttribute(
                     "refused", "Change " + id + " is not a completed change of a policy in this history.");
@@ -60,12 +60,12 @@ class HistoryPages {
         }
         Change change = row.change();
         if (change.kind().equals("policy")) {
-            NoAccessException.unlessPolicies(frame.user(), change.vhost());
+            NoAccessException.requirePolicyAccess(frame.user(), change.vhost());
         } else {
-            NoAccessException.unless(frame.user(), Tag.ADMINISTRATOR);
+            NoAccessException.requireTag(frame.user(), Tag.ADMINISTRATOR);
         }
         ControlPath path = ControlPath.of(row.earlier().path(), change.vhost(), change.name());
-        Map<String, Object> before = Json.object(change.before());
+        Map<String, Object> before = Json.parseObject(change.before());
         try {
             commands.apply(
                     before.isEmpty()
@@ -73,9 +73,8 @@ class HistoryPages {
                             : Mutation.put(change.kind(), change.vhost(), change.name(), path, before));
             flash.addFlashAttribute(
                     "done", "Policy " + change.name() + " in " + change.vhost() + " is as it was before.");
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute(
-                    "refused", ErrorMessages.inWords(refused.error().reason()));
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute("refused", ErrorMessages.inWords(e.error().reason()));
         }
         return "redirect:" + row.objectLink();
     }

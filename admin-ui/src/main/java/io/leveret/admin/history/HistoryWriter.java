@@ -16,72 +16,71 @@ import org.springframework.stereotype.Component;
 
 /**
  * Writes the history. The admin notes a change before it sends it, and the node's entry later takes the place of that row. Any
- * thread. Bound: {@link #ROWS_MAX} for each topic, besides the rows of release 1.0.0.
+ * thread. Bound: {@link #MAX_ROWS} for each topic, besides the rows of release 1.0.0.
  */
 @Component
 class HistoryWriter {
-    static final int ROWS_MAX = 10_000;
+    static final int MAX_ROWS = 10_000;
 
     /** The clocks of an admin and a node may differ. */
-    private static final Duration SAME_CHANGE_WITHIN = Duration.ofMinutes(5);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
     private final ChangeRepository changes;
-    private final Set<String> grownTopics = new HashSet<>();
+    private final Set<String> topicsToPrune = new HashSet<>();
 
     HistoryWriter(ChangeRepository changes) {
         this.changes = changes;
     }
 
-    void begin(Change change) {
+    void insert(Change change) {
         changes.save(change);
-        grown(Change.LOCAL);
+        markForPruning(Change.LOCAL);
     }
 
-    private synchronized void grown(String topic) {
-        grownTopics.add(topic);
+    private synchronized void markForPruning(String topic) {
+        topicsToPrune.add(topic);
     }
 
     /** Completes a row, unless the node's entry was faster. */
-    synchronized void end(String entryId, Consumer<Change> ending) {
-        changes.findByEntryId(entryId).filter(row -> !row.isCopy()).ifPresent(row -> {
-            ending.accept(row);
+    synchronized void complete(String entryId, Consumer<Change> update) {
+        changes.findByEntryId(entryId).filter(row -> !row.isImported()).ifPresent(row -> {
+            update.accept(row);
             changes.save(row);
         });
     }
 
     /** Stores entries of the timeline. It may be repeated. */
-    synchronized void copy(List<TimelineEntry> entries) {
-        Map<String, Change> known = new HashMap<>();
+    synchronized void importEntries(List<TimelineEntry> entries) {
+        Map<String, Change> existingRows = new HashMap<>();
         changes.findByEntryIdIn(entries.stream().map(TimelineEntry::id).toList())
-                .forEach(row -> known.put(row.entryId(), row));
+                .forEach(row -> existingRows.put(row.entryId(), row));
         List<Change> changed = new ArrayList<>();
         for (TimelineEntry entry : entries) {
-            Change row = known.get(entry.id());
-            if (row == null && isAdopted(entry)) {
+            Change row = existingRows.get(entry.id());
+            if (row == null && tryLinkLegacyRow(entry)) {
                 continue;
             }
-            if (row == null || row.isReplacedBy(entry)) {
-                changed.add((row == null ? new Change() : row).copy(entry));
-                grownTopics.add(entry.topic());
+            if (row == null || row.isSupersededBy(entry)) {
+                changed.add((row == null ? new Change() : row).copyFrom(entry));
+                topicsToPrune.add(entry.topic());
             }
         }
         changes.saveAll(changed);
     }
 
     /** Before its upgrade, this admin may have sent the change to a node that was upgraded already. Its row stays as it is. */
-    private boolean isAdopted(TimelineEntry entry) {
-        Change own = entry.author().via().equals(TimelineEntry.Author.ADMIN) ? earlierRow(entry) : null;
-        if (own != null) {
-            changes.save(own.adopt(entry));
+    private boolean tryLinkLegacyRow(TimelineEntry entry) {
+        Change legacyRow = entry.author().via().equals(TimelineEntry.Author.ADMIN) ? findLegacyRow(entry) : null;
+        if (legacyRow != null) {
+            changes.save(legacyRow.linkTo(entry));
         }
-        return own != null;
+        return legacyRow != null;
     }
 
-    private @Nullable Change earlierRow(TimelineEntry entry) {
+    private @Nullable Change findLegacyRow(TimelineEntry entry) {
         Instant time = Instant.ofEpochMilli(entry.time());
         return changes
-                .findByEntryIdIsNullAndMadeAtBetweenOrderById(
-                        time.minus(SAME_CHANGE_WITHIN), time.plus(SAME_CHANGE_WITHIN))
+                .findByEntryIdIsNullAndMadeAtBetweenOrderById(time.minus(MAX_CLOCK_SKEW), time.plus(MAX_CLOCK_SKEW))
                 .stream()
                 .filter(row -> row.isSameRequest(entry))
                 .min(Comparator.comparing(
@@ -90,7 +89,7 @@ class HistoryWriter {
     }
 
     synchronized void prune() {
-        grownTopics.forEach(topic -> changes.keepNewest(topic, ROWS_MAX));
-        grownTopics.clear();
+        topicsToPrune.forEach(topic -> changes.keepNewest(topic, MAX_ROWS));
+        topicsToPrune.clear();
     }
 }

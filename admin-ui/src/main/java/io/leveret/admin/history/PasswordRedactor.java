@@ -14,46 +14,46 @@ import tools.jackson.databind.node.ObjectNode;
  * that are named so. More people may read the history than the objects, and for longer.
  */
 final class PasswordRedactor {
-    private static final String HIDDEN = "(not stored)";
+    private static final String PLACEHOLDER = "(not stored)";
 
     private PasswordRedactor() {}
 
     /** The text without passwords in URIs. */
-    static String hiddenIn(String text) {
-        return UriPasswords.hiddenIn(text, HIDDEN);
+    static String redact(String text) {
+        return UriPasswords.hiddenIn(text, PLACEHOLDER);
     }
 
     /** The same JSON object without passwords. */
-    static @Nullable String hiddenInJson(@Nullable String json) {
+    static @Nullable String redactJson(@Nullable String json) {
         if (json == null) {
             return null;
         }
         JsonNode object = Json.parse(json);
-        hideIn(object);
+        redactInPlace(object);
         return object.toString();
     }
 
     /** Replaces the passwords in an object or a list. */
-    static void hideIn(JsonNode node) {
+    static void redactInPlace(JsonNode node) {
         if (node instanceof ObjectNode fields) {
             List<String> names = new ArrayList<>(fields.propertyNames());
             for (String name : names) {
                 JsonNode value = fields.get(name);
                 if (name.contains("password") && value.isString()) {
-                    fields.put(name, HIDDEN);
+                    fields.put(name, PLACEHOLDER);
                 } else if (value.isString()) {
-                    fields.put(name, hiddenIn(value.stringValue()));
+                    fields.put(name, redact(value.stringValue()));
                 } else {
-                    hideIn(value);
+                    redactInPlace(value);
                 }
             }
         } else if (node instanceof ArrayNode list) {
             for (int i = 0; i < list.size(); i++) {
                 JsonNode value = list.get(i);
                 if (value.isString()) {
-                    list.set(i, hiddenIn(value.stringValue()));
+                    list.set(i, redact(value.stringValue()));
                 } else {
-                    hideIn(value);
+                    redactInPlace(value);
                 }
             }
         }

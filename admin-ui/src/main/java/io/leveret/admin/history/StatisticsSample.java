@@ -41,7 +41,7 @@ public class StatisticsSample {
     /** The measured values. Rates are per second. */
     public record Sample(Instant takenAt, long ready, long unacked, double published, double delivered, double acked) {}
 
-    Sample sample() {
+    Sample toSample() {
         return new Sample(takenAt, ready, unacked, published, delivered, acked);
     }
 }

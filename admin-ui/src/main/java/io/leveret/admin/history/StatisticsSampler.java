@@ -29,26 +29,26 @@ import org.springframework.stereotype.Component;
 @Lazy(false)
 public class StatisticsSampler {
     private static final Logger LOG = LoggerFactory.getLogger(StatisticsSampler.class);
-    private static final long EVERY_MILLIS = 5_000;
-    private static final Duration RECENT = Duration.ofMinutes(10);
-    private static final Duration KEPT_EVERY = Duration.ofMinutes(1);
-    private static final Duration KEPT_FOR = Duration.ofDays(7);
+    private static final long POLL_INTERVAL_MILLIS = 5_000;
+    private static final Duration MEMORY_RETENTION = Duration.ofMinutes(10);
+    private static final Duration PERSIST_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration DATABASE_RETENTION = Duration.ofDays(7);
 
     /** A sample reads every queue, so each so many queues leave one turn out. */
-    private static final int QUEUES_PER_SKIPPED_TURN = 3_000;
+    private static final int QUEUES_PER_SKIPPED_POLL = 3_000;
 
     /** A chart would draw a longer pause as a gap. */
-    private static final int SKIPPED_TURNS_MAX = 2;
+    private static final int MAX_SKIPPED_POLLS = 2;
 
     /** A chart has no room for more points. */
-    private static final int POINTS_MAX = 200;
+    private static final int MAX_POINTS = 200;
 
     private final BrokerQueries queries;
     private final StatisticsRepository samples;
     private final Clock clock;
     private final Deque<StatisticsSample.Sample> recent = new ArrayDeque<>();
-    private Instant kept = Instant.EPOCH;
-    private int turnsToSkip;
+    private Instant lastPersistedAt = Instant.EPOCH;
+    private int pollsToSkip;
 
     StatisticsSampler(BrokerQueries queries, StatisticsRepository samples, Clock clock) {
         this.queries = queries;
@@ -57,34 +57,34 @@ public class StatisticsSampler {
     }
 
     /** Takes one sample, if it is due. */
-    @Scheduled(initialDelay = EVERY_MILLIS, fixedDelay = EVERY_MILLIS)
-    void measure() {
-        if (turnsToSkip > 0) {
-            turnsToSkip--;
+    @Scheduled(initialDelay = POLL_INTERVAL_MILLIS, fixedDelay = POLL_INTERVAL_MILLIS)
+    void poll() {
+        if (pollsToSkip > 0) {
+            pollsToSkip--;
             return;
         }
-        StatisticsSample.Sample sample = sample();
+        StatisticsSample.Sample sample = takeSample();
         if (sample == null) {
             return;
         }
-        boolean isKept;
+        boolean shouldPersist;
         synchronized (recent) {
             recent.addLast(sample);
-            Instant from = sample.takenAt().minus(RECENT);
+            Instant from = sample.takenAt().minus(MEMORY_RETENTION);
             while (!recent.isEmpty() && recent.getFirst().takenAt().isBefore(from)) {
                 recent.removeFirst();
             }
-            isKept = !sample.takenAt().isBefore(kept.plus(KEPT_EVERY));
-            kept = isKept ? sample.takenAt() : kept;
+            shouldPersist = !sample.takenAt().isBefore(lastPersistedAt.plus(PERSIST_INTERVAL));
+            lastPersistedAt = shouldPersist ? sample.takenAt() : lastPersistedAt;
         }
-        if (isKept) {
-            keep(sample);
+        if (shouldPersist) {
+            persist(sample);
         }
     }
 
     /** The samples of this last span of time, the oldest first, reduced to as many as a chart can show. */
-    public List<StatisticsSample.Sample> over(Duration span) {
-        if (span.compareTo(RECENT) <= 0) {
+    public List<StatisticsSample.Sample> samplesForLast(Duration span) {
+        if (span.compareTo(MEMORY_RETENTION) <= 0) {
             Instant from = clock.instant().minus(span);
             synchronized (recent) {
                 return recent.stream()
@@ -94,32 +94,32 @@ public class StatisticsSampler {
         }
         List<StatisticsSample.Sample> all =
                 samples.findByTakenAtAfterOrderByTakenAt(clock.instant().minus(span)).stream()
-                        .map(StatisticsSample::sample)
+                        .map(StatisticsSample::toSample)
                         .toList();
-        int step = Math.max(1, (all.size() + POINTS_MAX - 1) / POINTS_MAX);
-        List<StatisticsSample.Sample> thinned = new ArrayList<>();
+        int step = Math.max(1, (all.size() + MAX_POINTS - 1) / MAX_POINTS);
+        List<StatisticsSample.Sample> downsampled = new ArrayList<>();
         for (int i = 0; i < all.size(); i += step) {
-            thinned.add(all.get(i));
+            downsampled.add(all.get(i));
         }
-        return thinned;
+        return downsampled;
     }
 
     /** Deletes all samples. */
-    public void forget() {
+    public void deleteAll() {
         synchronized (recent) {
             recent.clear();
         }
         try {
             samples.deleteAllInBatch();
-        } catch (DataAccessException broken) {
-            LOG.warn("Database error: cannot delete the old statistics samples", broken);
+        } catch (DataAccessException e) {
+            LOG.warn("Database error: cannot delete the old statistics samples", e);
         }
     }
 
-    private StatisticsSample.@Nullable Sample sample() {
+    private StatisticsSample.@Nullable Sample takeSample() {
         try {
             OverviewView overview = queries.get(ControlPath.of("overview"), OverviewView.class);
-            turnsToSkip = Math.min(SKIPPED_TURNS_MAX, overview.objectTotals().queues() / QUEUES_PER_SKIPPED_TURN);
+            pollsToSkip = Math.min(MAX_SKIPPED_POLLS, overview.objectTotals().queues() / QUEUES_PER_SKIPPED_POLL);
             MessageStats stats = overview.messageStats();
             return new StatisticsSample.Sample(
                     clock.instant(),
@@ -128,19 +128,19 @@ public class StatisticsSampler {
                     stats.perSecond(MessageStats.Counter.PUBLISH),
                     stats.perSecond(MessageStats.Counter.DELIVER_GET),
                     stats.perSecond(MessageStats.Counter.ACK));
-        } catch (BrokerUnavailableException | BrokerRefusedException noAnswer) {
-            LOG.debug("The cluster's statistics cannot be read, so the charts get a gap", noAnswer);
+        } catch (BrokerUnavailableException | BrokerRefusedException e) {
+            LOG.debug("The cluster's statistics cannot be read, so the charts get a gap", e);
             return null;
         }
     }
 
     /** Stores a sample, and deletes those that are a week older. */
-    public void keep(StatisticsSample.Sample sample) {
+    public void persist(StatisticsSample.Sample sample) {
         try {
             samples.save(new StatisticsSample(sample));
-            samples.deleteOlderThan(sample.takenAt().minus(KEPT_FOR));
-        } catch (DataAccessException broken) {
-            LOG.warn("Database error: cannot store a statistics sample", broken);
+            samples.deleteOlderThan(sample.takenAt().minus(DATABASE_RETENTION));
+        } catch (DataAccessException e) {
+            LOG.warn("Database error: cannot store a statistics sample", e);
         }
     }
 }

@@ -9,13 +9,13 @@ import java.util.Set;
 /** Shows a user of the timeline what they may see in the HTTP API and the other pages. Pure. */
 final class TimelineAccessFilter {
     /** The kinds of objects that every user of their virtual host may see. */
-    private static final Set<String> SEEN_BY_ALL =
+    private static final Set<String> UNRESTRICTED_KINDS =
             Set.of("queue", "exchange", "binding", "policy", "operator policy", "vhost", "vhost limit");
 
     private TimelineAccessFilter() {}
 
     /** The part of an entry that the user may see, if there is any. */
-    static Optional<TimelineEntry> part(TimelineEntry entry, SignedInUser user) {
+    static Optional<TimelineEntry> visiblePart(TimelineEntry entry, SignedInUser user) {
         if (user.isAdministrator()) {
             return Optional.of(entry);
         }
@@ -23,7 +23,7 @@ final class TimelineAccessFilter {
             return Optional.of(entry.within(user::maySee))
                     .filter(part -> !part.queues().isEmpty());
         }
-        return Optional.of(entry).filter(whole -> maySee(whole, user));
+        return Optional.of(entry).filter(candidate -> maySee(candidate, user));
     }
 
     private static boolean maySee(TimelineEntry entry, SignedInUser user) {
@@ -34,6 +34,6 @@ final class TimelineAccessFilter {
         String vhost = entry.action().vhost();
         return !vhost.isEmpty()
                 && user.maySee(vhost)
-                && (SEEN_BY_ALL.contains(kind) || (kind.endsWith(" parameter") && user.has(Tag.POLICYMAKER)));
+                && (UNRESTRICTED_KINDS.contains(kind) || (kind.endsWith(" parameter") && user.has(Tag.POLICYMAKER)));
     }
 }

@@ -31,18 +31,18 @@ class TimelineApi {
         if ((kind.isEmpty() && !name.isEmpty()) || (name.isEmpty() && !vhost.isEmpty())) {
             throw ApiException.badRequest("'vhost' needs 'name', and 'name' needs 'kind'");
         }
-        History.Listing listing = history.seenBy(user, new History.Selection(kind, vhost, name), count(last));
+        History.Listing listing = history.listVisible(user, new History.Selection(kind, vhost, name), parseLimit(last));
         List<TimelineView> views = listing.rows().stream().map(ChangeRow::view).toList();
         return listing.isCurrent()
                 ? ResponseEntity.ok(views)
                 : ResponseEntity.ok().header(STALE_HEADER, "true").body(views);
     }
 
-    private static int count(String last) {
+    private static int parseLimit(String last) {
         try {
             return TimelineView.last(last);
-        } catch (IllegalArgumentException wrong) {
-            throw ApiException.badRequest(String.valueOf(wrong.getMessage()));
+        } catch (IllegalArgumentException e) {
+            throw ApiException.badRequest(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -20,63 +20,63 @@ import org.springframework.transaction.TransactionException;
 @Lazy(false)
 class TimelineImporter {
     private static final Logger LOG = LoggerFactory.getLogger(TimelineImporter.class);
-    private static final long EVERY_MILLIS = 10_000;
+    private static final long POLL_INTERVAL_MILLIS = 10_000;
 
     /** Readers must not queue up behind a node that hangs. */
-    private static final long WAIT_SECONDS_MAX = 3;
+    private static final long LOCK_TIMEOUT_SECONDS = 3;
 
-    private static final ControlPath PAGES = ControlPath.of("node", "timeline");
+    private static final ControlPath TIMELINE_PATH = ControlPath.of("node", "timeline");
 
     private final BrokerQueries queries;
-    private final HistoryWriter table;
-    private final ReentrantLock copying = new ReentrantLock();
+    private final HistoryWriter writer;
+    private final ReentrantLock lock = new ReentrantLock();
     private String cursor = "";
 
-    TimelineImporter(BrokerQueries queries, HistoryWriter table) {
+    TimelineImporter(BrokerQueries queries, HistoryWriter writer) {
         this.queries = queries;
-        this.table = table;
+        this.writer = writer;
     }
 
-    @Scheduled(initialDelay = EVERY_MILLIS, fixedDelay = EVERY_MILLIS)
-    void follow() {
+    @Scheduled(initialDelay = POLL_INTERVAL_MILLIS, fixedDelay = POLL_INTERVAL_MILLIS)
+    void poll() {
         catchUp();
         try {
-            table.prune();
-        } catch (DataAccessException | TransactionException broken) {
-            LOG.warn("Database error: cannot prune the history: {}", broken.toString());
+            writer.prune();
+        } catch (DataAccessException | TransactionException e) {
+            LOG.warn("Database error: cannot prune the history: {}", e.toString());
         }
     }
 
     /** @return whether the copy has all that a node knew at the call */
     boolean catchUp() {
         try {
-            if (!copying.tryLock(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
+            if (!lock.tryLock(LOCK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 return false;
             }
-        } catch (InterruptedException stopping) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
         }
         try {
-            copyPages();
+            importPages();
             return true;
-        } catch (BrokerUnavailableException | BrokerRefusedException noAnswer) {
-            LOG.debug("The timeline cannot be read. Nodes of release 1.0.0 have none", noAnswer);
+        } catch (BrokerUnavailableException | BrokerRefusedException e) {
+            LOG.debug("The timeline cannot be read. Nodes of release 1.0.0 have none", e);
             return false;
-        } catch (DataAccessException | TransactionException broken) {
-            LOG.warn("Database error: cannot copy the timeline: {}", broken.toString());
+        } catch (DataAccessException | TransactionException e) {
+            LOG.warn("Database error: cannot copy the timeline: {}", e.toString());
             return false;
         } finally {
-            copying.unlock();
+            lock.unlock();
         }
     }
 
-    private void copyPages() {
+    private void importPages() {
         TimelinePage page;
         do {
-            page = queries.get(PAGES.with("after", cursor), TimelinePage.class);
+            page = queries.get(TIMELINE_PATH.with("after", cursor), TimelinePage.class);
             if (!page.entries().isEmpty()) {
-                table.copy(page.entries());
+                writer.importEntries(page.entries());
             }
             cursor = page.next();
         } while (page.hasMore());

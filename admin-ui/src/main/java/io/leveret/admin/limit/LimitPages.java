@@ -32,7 +32,7 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 class LimitPages {
     private static final String VHOST = "vhost";
     private static final String USER = "user";
-    private static final List<String> OF_USERS = List.of("max-connections", "max-channels");
+    private static final List<String> USER_LIMITS = List.of("max-connections", "max-channels");
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -64,8 +64,8 @@ class LimitPages {
                 "vhostRows",
                 vhosts.stream().filter(row -> frame.shows(row.owner())).toList());
         model.addAttribute("userRows", users);
-        model.addAttribute("vhostLimits", LimitRow.OF_VHOSTS);
-        model.addAttribute("userLimits", OF_USERS);
+        model.addAttribute("vhostLimits", LimitRow.VHOST_LIMITS);
+        model.addAttribute("userLimits", USER_LIMITS);
         model.addAttribute(
                 "users",
                 queries.list(ControlPath.of("users"), UserView.class).stream()
@@ -76,7 +76,7 @@ class LimitPages {
 
     @PostMapping("/limits")
     @RequiresTag(Tag.ADMINISTRATOR)
-    String change(
+    String submit(
             @RequestParam Map<String, String> fields,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
@@ -84,14 +84,16 @@ class LimitPages {
         String owner = fields.getOrDefault("owner", "");
         String limit = fields.getOrDefault("limit", "");
         String value = fields.getOrDefault("value", "");
-        String what = fields.getOrDefault("do", "");
+        String action = fields.getOrDefault("do", "");
         boolean isVhost = kind.equals(VHOST);
-        String whose = (isVhost ? "virtual host " : "user ") + owner;
+        String ownerLabel = (isVhost ? "virtual host " : "user ") + owner;
         try {
-            if (what.equals("clear")) {
+            if (action.equals("clear")) {
                 commands.apply(
-                        isVhost ? LimitMutations.clearOfVhost(owner, limit) : LimitMutations.clearOfUser(owner, limit));
-                flash.addFlashAttribute("done", "The limit " + limit + " of " + whose + " is cleared.");
+                        isVhost
+                                ? LimitMutations.clearVhostLimit(owner, limit)
+                                : LimitMutations.clearUserLimit(owner, limit));
+                flash.addFlashAttribute("done", "The limit " + limit + " of " + ownerLabel + " is cleared.");
             } else if (!value.matches("-1|[0-9]{1,9}")) {
                 flash.addFlashAttribute(
                         "refused", limit + " must be a whole number, or -1 for no limit, but it is “" + value + "”.");
@@ -99,13 +101,13 @@ class LimitPages {
                 Value number = new Value(Integer.valueOf(value));
                 commands.apply(
                         isVhost
-                                ? LimitMutations.setOfVhost(owner, limit, number)
-                                : LimitMutations.setOfUser(owner, limit, number));
-                flash.addFlashAttribute("done", "The limit " + limit + " of " + whose + " is " + value + ".");
+                                ? LimitMutations.setVhostLimit(owner, limit, number)
+                                : LimitMutations.setUserLimit(owner, limit, number));
+                flash.addFlashAttribute("done", "The limit " + limit + " of " + ownerLabel + " is " + value + ".");
             }
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute("refused", e.error().reason());
         }
-        return "redirect:" + Paths.vhostIfAsked(fields, owner, "/limits");
+        return "redirect:" + Paths.returnPath(fields, owner, "/limits");
     }
 }

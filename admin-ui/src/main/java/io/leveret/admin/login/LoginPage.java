@@ -41,7 +41,7 @@ class LoginPage {
         if ("reason".equals(error)) {
             failures.take(request, response).ifPresent(reason -> model.addAttribute("failure", reason));
         } else if (error != null) {
-            model.addAttribute("failure", sentence(error));
+            model.addAttribute("failure", errorMessage(error));
         }
         model.addAttribute("hasForm", settings.hasPasswordForm());
         model.addAttribute("hasSso", settings.sso() != null);
@@ -53,13 +53,13 @@ class LoginPage {
                     .filter(NodeView::isRunning)
                     .count();
             model.addAttribute("nodes", Formats.count(running, "node") + " running");
-        } catch (BrokerUnavailableException | BrokerRefusedException unavailable) {
-            model.addAttribute("unreachable", "The cluster cannot be reached now: " + unavailable.getMessage());
+        } catch (BrokerUnavailableException | BrokerRefusedException e) {
+            model.addAttribute("unreachable", "The cluster cannot be reached now: " + e.getMessage());
         }
         return "login";
     }
 
-    private static String sentence(String error) {
+    private static String errorMessage(String error) {
         return error.equals("tags")
                 ? "This user has none of the tags management, policymaker, monitoring, administrator."
                         + " An administrator can set one under Admin > Users."

@@ -32,10 +32,10 @@ import org.springframework.web.bind.annotation.RequestParam;
 /** Sends a browser to the identity provider, and receives it again. That may happen at another admin, and needs no session. */
 @Controller
 class SsoPages {
-    private static final Duration LOGIN_TIME_MAX = Duration.ofMinutes(15);
+    private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(15);
 
     private final LoginSettings settings;
-    private final ObjectProvider<OidcClient> provider;
+    private final ObjectProvider<OidcClient> oidcClient;
     private final ExternalLoginManager logins;
     private final LoginFailureCookie failures;
     private final BrokerQueries queries;
@@ -44,18 +44,18 @@ class SsoPages {
 
     SsoPages(
             LoginSettings settings,
-            ObjectProvider<OidcClient> provider,
+            ObjectProvider<OidcClient> oidcClient,
             ExternalLoginManager logins,
             LoginFailureCookie failures,
             BrokerQueries queries,
-            ClusterSettings cluster,
+            ClusterSettings clusterSettings,
             Clock clock) {
         this.settings = settings;
-        this.provider = provider;
+        this.oidcClient = oidcClient;
         this.logins = logins;
         this.failures = failures;
         this.queries = queries;
-        this.cookie = new EncryptedCookie<>("leveret-sso", PendingLogin.class, cluster.sharedSecret(), clock);
+        this.cookie = new EncryptedCookie<>("leveret-sso", PendingLogin.class, clusterSettings.sharedSecret(), clock);
         this.clock = clock;
     }
 
@@ -63,15 +63,15 @@ class SsoPages {
     @GetMapping(RequestPaths.SSO_START)
     @PublicEndpoint
     void start(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        toProvider(true, request.getParameter("again") != null, request, response);
+        redirectToProvider(true, request.getParameter("again") != null, request, response);
     }
 
-    private void toProvider(
-            boolean hasResource, boolean asksAgain, HttpServletRequest request, HttpServletResponse response)
+    private void redirectToProvider(
+            boolean hasResource, boolean forcePrompt, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
-        OidcClient.Redirect redirect =
-                client().begin(request, RequestPaths.root(request) + RequestPaths.SSO_CALLBACK, hasResource, asksAgain);
-        cookie.write(redirect.pending(), clock.millis() + LOGIN_TIME_MAX.toMillis(), request, response);
+        OidcClient.Redirect redirect = client().startLogin(
+                        request, RequestPaths.baseUrl(request) + RequestPaths.SSO_CALLBACK, hasResource, forcePrompt);
+        cookie.write(redirect.pending(), clock.millis() + LOGIN_TIMEOUT.toMillis(), request, response);
         response.sendRedirect(redirect.url());
     }
 
@@ -80,13 +80,13 @@ class SsoPages {
     void callback(@RequestParam Map<String, String> query, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         PendingLogin pending = cookie.read(request)
-                .filter(each -> each.state().equals(query.get("state")))
+                .filter(login -> login.state().equals(query.get("state")))
                 .orElseThrow(() -> new LoginFailedException("This login did not begin in this browser tab, or it took"
-                        + " over " + LOGIN_TIME_MAX.toMinutes() + " minutes. Try again."));
+                        + " over " + LOGIN_TIMEOUT.toMinutes() + " minutes. Try again."));
         String error = query.getOrDefault("error", "no code");
         // Strict providers take only a URI as the resource, and others need the plain name.
         if (error.equals("invalid_target") && pending.hasResource()) {
-            toProvider(false, pending.asksAgain(), request, response);
+            redirectToProvider(false, pending.asksAgain(), request, response);
             return;
         }
         cookie.clear(request, response);
@@ -96,17 +96,17 @@ class SsoPages {
             throw new LoginFailedException("The identity provider refused the login: " + error
                     + (description == null ? "" : " (" + description + ")"));
         }
-        if (!logins.begin(client().finish(pending, code), request, response)) {
-            throw new LoginFailedException("The cluster refused the access token. " + advice());
+        if (!logins.logIn(client().finishLogin(pending, code), request, response)) {
+            throw new LoginFailedException("The cluster refused the access token. " + tokenRefusalHint());
         }
         SavedRequestCookie.redirect(request, response);
     }
 
-    private String advice() {
-        boolean takesTokens = queries.find(ControlPath.of("auth-chain"), String[].class).stream()
+    private String tokenRefusalHint() {
+        boolean acceptsTokens = queries.find(ControlPath.of("auth-chain"), String[].class).stream()
                 .flatMap(Arrays::stream)
-                .anyMatch(link -> link.startsWith("oauth2"));
-        return takesTokens
+                .anyMatch(backend -> backend.startsWith("oauth2"));
+        return acceptsTokens
                 ? "The node's log has the reason. Check the token's audience and auth_oauth2.resource_server_id."
                 : "Add oauth2 to auth_backends on the nodes.";
     }
@@ -115,16 +115,18 @@ class SsoPages {
         if (settings.sso() == null) {
             throw new LoginFailedException("Single sign-on is off at this admin.");
         }
-        return provider.getObject();
+        return oidcClient.getObject();
     }
 
     @ExceptionHandler({LoginFailedException.class, ProviderException.class})
-    void failed(RuntimeException why, HttpServletRequest request, HttpServletResponse response) throws IOException {
-        failures.show(String.valueOf(why.getMessage()), request, response);
+    void onLoginFailure(RuntimeException e, HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        failures.redirectWithError(String.valueOf(e.getMessage()), request, response);
     }
 
     @ExceptionHandler({BrokerUnavailableException.class, BrokerRefusedException.class})
-    void unchecked(RuntimeException why, HttpServletRequest request, HttpServletResponse response) throws IOException {
-        failed(LoginFailedException.unchecked(why), request, response);
+    void onBrokerFailure(RuntimeException e, HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        onLoginFailure(LoginFailedException.unverifiable(e), request, response);
     }
 }

@@ -37,7 +37,7 @@ class MigrationApi {
     @PostMapping("/migration/check")
     @RequiresTag(Tag.ADMINISTRATOR)
     MigrationReport check(@RequestBody(required = false) byte @Nullable [] body) {
-        return queries.ask(MigrationMutations.CHECK, JsonBody.of(body).fields(), MigrationReport.class);
+        return queries.query(MigrationMutations.CHECK, JsonBody.of(body).fields(), MigrationReport.class);
     }
 
     @PostMapping("/migration")
@@ -56,8 +56,8 @@ class MigrationApi {
 
     @PostMapping("/migration/back")
     @RequiresTag(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> back() {
-        return ApiResponses.of(commands.apply(MigrationMutations.back()));
+    ResponseEntity<Object> moveBack() {
+        return ApiResponses.of(commands.apply(MigrationMutations.moveBack()));
     }
 
     @DeleteMapping("/migration")

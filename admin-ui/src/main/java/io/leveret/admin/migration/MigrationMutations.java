@@ -13,7 +13,7 @@ final class MigrationMutations {
     private MigrationMutations() {}
 
     private static Mutation step(String verb, String method, ControlPath path, @Nullable Object body) {
-        return Mutation.act(verb, new Mutation.Subject("migration", "", "migration", null), method, path, body);
+        return Mutation.action(verb, new Mutation.Subject("migration", "", "migration", null), method, path, body);
     }
 
     /** @param request {@code from}, and perhaps {@code amqp} */
@@ -26,7 +26,7 @@ final class MigrationMutations {
         return step("drain", "POST", ControlPath.of("migration", "drain"), Map.of("pattern", pattern));
     }
 
-    static Mutation back() {
+    static Mutation moveBack() {
         return step("back", "POST", ControlPath.of("migration", "back"), Map.of());
     }
 

@@ -49,7 +49,7 @@ class MigrationPages {
 
     @PostMapping("/migration")
     @RequiresTag(Tag.ADMINISTRATOR)
-    String change(
+    String submit(
             @RequestParam(name = "do") String step,
             @RequestParam(defaultValue = "") String from,
             @RequestParam(defaultValue = ".*") String pattern,
@@ -62,11 +62,11 @@ class MigrationPages {
         try {
             if (step.equals("check")) {
                 MigrationReport report =
-                        queries.ask(MigrationMutations.CHECK, Map.of("from", from.strip()), MigrationReport.class);
+                        queries.query(MigrationMutations.CHECK, Map.of("from", from.strip()), MigrationReport.class);
                 model.addAttribute("report", report);
                 return migration(model);
             }
-            String done = switch (step) {
+            String successMessage = switch (step) {
                 case "start" -> {
                     List<String> brokers =
                             amqp.isBlank() ? List.of() : List.of(amqp.strip().split("[,\\s]+"));
@@ -79,14 +79,14 @@ class MigrationPages {
                     yield "These queues are being drained.";
                 }
                 case "back" -> {
-                    commands.apply(MigrationMutations.back());
+                    commands.apply(MigrationMutations.moveBack());
                     yield "Messages now flow back to the source cluster.";
                 }
                 default -> finish(MigrationMutations.finish(force, isIgnoringClients), flash);
             };
-            flash.addFlashAttribute("done", done);
-        } catch (BrokerRefusedException refused) {
-            String reason = FormAction.sentence(refused.error().reason());
+            flash.addFlashAttribute("done", successMessage);
+        } catch (BrokerRefusedException e) {
+            String reason = FormAction.toSentence(e.error().reason());
             if (step.equals("check")) {
                 flash.addFlashAttribute("refused", reason);
             } else {
@@ -100,7 +100,7 @@ class MigrationPages {
     }
 
     private void start(Mutation step, RedirectAttributes flash) {
-        String warning = report(step).policyWarning();
+        String warning = applyStep(step).policyWarning();
         if (!warning.isEmpty()) {
             flash.addFlashAttribute(
                     "unfinished",
@@ -108,16 +108,16 @@ class MigrationPages {
         }
     }
 
-    private MigrationReport report(Mutation step) {
-        return Json.view(Json.parse(commands.apply(step).body()), MigrationReport.class);
+    private MigrationReport applyStep(Mutation step) {
+        return Json.fromTree(Json.parse(commands.apply(step).body()), MigrationReport.class);
     }
 
     private String finish(Mutation step, RedirectAttributes flash) {
-        MigrationReport report = report(step);
+        MigrationReport report = applyStep(step);
         List<String> notMoved = report.findings().stream()
-                .filter(each -> each.result().equals(MigrationFinding.IMPOSSIBLE))
-                .map(each ->
-                        (each.vhost() == null ? "" : each.name() + " in vhost " + each.vhost() + ": ") + each.note())
+                .filter(finding -> finding.result().equals(MigrationFinding.IMPOSSIBLE))
+                .map(finding -> (finding.vhost() == null ? "" : finding.name() + " in vhost " + finding.vhost() + ": ")
+                        + finding.note())
                 .toList();
         if (!notMoved.isEmpty()) {
             flash.addFlashAttribute("unfinished", "Some definitions did not move: " + String.join("; ", notMoved));

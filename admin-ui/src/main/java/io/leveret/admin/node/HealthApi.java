@@ -27,11 +27,11 @@ class HealthApi {
     private static final String NODE_HEADER = "Leveret-Node";
 
     private final BrokerQueries queries;
-    private final String ownNode;
+    private final String localNode;
 
-    HealthApi(BrokerQueries queries, @Value("${leveret.own-node:}") String ownNode) {
+    HealthApi(BrokerQueries queries, @Value("${leveret.own-node:}") String localNode) {
         this.queries = queries;
-        this.ownNode = ownNode;
+        this.localNode = localNode;
     }
 
     @GetMapping("/aliveness-test/{vhost}")
@@ -41,7 +41,7 @@ class HealthApi {
     }
 
     @GetMapping("/healthchecks/node")
-    Object ownHealth(@RequestParam(defaultValue = "") String node, HttpServletResponse response) {
+    Object localNodeHealth(@RequestParam(defaultValue = "") String node, HttpServletResponse response) {
         return check(node, response, ControlPath.of("healthchecks", "node"));
     }
 
@@ -56,7 +56,7 @@ class HealthApi {
         Map<Object, Object> body =
                 new LinkedHashMap<>(check(node, response, ControlPath.of("health", "checks", check)));
         // Whoever is about to stop a node must see that this "ok" may be about another one.
-        if (check.startsWith("node-is-") && node.isEmpty() && ownNode.isEmpty()) {
+        if (check.startsWith("node-is-") && node.isEmpty() && localNode.isEmpty()) {
             body.put("node", response.getHeader(NODE_HEADER));
         }
         return body;
@@ -65,22 +65,22 @@ class HealthApi {
     /** Without a node to answer for, it covers all of them: each has its own connections to the backends. */
     @GetMapping("/health/checks/auth-backends")
     ResponseEntity<Object> authBackends(@RequestParam(defaultValue = "") String node, HttpServletResponse response) {
-        List<AuthBackendView> backends = backends(node.isEmpty() ? ownNode : node, response);
-        String faults = backends.stream()
-                .filter(each -> each.fault() != null)
-                .map(each ->
-                        (each.backend() == null ? "" : each.backend() + " on ") + each.node() + ": " + each.fault())
+        List<AuthBackendView> backends = fetchBackends(node.isEmpty() ? localNode : node, response);
+        String errors = backends.stream()
+                .filter(backend -> backend.fault() != null)
+                .map(backend -> (backend.backend() == null ? "" : backend.backend() + " on ") + backend.node() + ": "
+                        + backend.fault())
                 .collect(Collectors.joining("; "));
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("status", faults.isEmpty() ? "ok" : "failed");
-        if (!faults.isEmpty()) {
-            body.put("reason", faults);
+        body.put("status", errors.isEmpty() ? "ok" : "failed");
+        if (!errors.isEmpty()) {
+            body.put("reason", errors);
         }
         body.put("backends", backends);
-        return ResponseEntity.status(faults.isEmpty() ? 200 : 503).body(body);
+        return ResponseEntity.status(errors.isEmpty() ? 200 : 503).body(body);
     }
 
-    private List<AuthBackendView> backends(String node, HttpServletResponse response) {
+    private List<AuthBackendView> fetchBackends(String node, HttpServletResponse response) {
         if (node.isEmpty()) {
             return List.of(
                     queries.find(ControlPath.of("auth-backends"), AuthBackendView[].class)
@@ -95,13 +95,13 @@ class HealthApi {
                     node,
                     ControlPath.of("node", "auth-backends"),
                     AuthBackendView[].class,
-                    name -> nameNode(name, response)));
-        } catch (BrokerRefusedException refused) {
+                    name -> setNodeHeader(name, response)));
+        } catch (BrokerRefusedException e) {
             // An earlier release has no external backends.
-            if (refused.status() == 404) {
+            if (e.status() == 404) {
                 return List.of();
             }
-            throw refused;
+            throw e;
         }
     }
 
@@ -114,9 +114,9 @@ class HealthApi {
         if (!port.matches("[0-9]{1,5}")) {
             throw ApiException.badRequest("Invalid port");
         }
-        int own = request.getLocalPort();
-        if (Integer.parseInt(port) == own) {
-            return Map.of("status", "ok", "port", own);
+        int adminPort = request.getLocalPort();
+        if (Integer.parseInt(port) == adminPort) {
+            return Map.of("status", "ok", "port", adminPort);
         }
         return check(node, response, ControlPath.of("health", "checks", "port-listener", port));
     }
@@ -143,12 +143,12 @@ class HealthApi {
     }
 
     /** Another node's answer would let a rolling restart stop the only complete replica. */
-    private Map<?, ?> check(String asked, HttpServletResponse response, ControlPath path) {
-        String node = asked.isEmpty() ? ownNode : asked;
-        return queries.getFrom(node, path, Map.class, name -> nameNode(name, response));
+    private Map<?, ?> check(String requestedNode, HttpServletResponse response, ControlPath path) {
+        String node = requestedNode.isEmpty() ? localNode : requestedNode;
+        return queries.getFrom(node, path, Map.class, name -> setNodeHeader(name, response));
     }
 
-    private static void nameNode(String name, HttpServletResponse response) {
+    private static void setNodeHeader(String name, HttpServletResponse response) {
         response.setHeader(NODE_HEADER, PercentEncoding.encode(name).replace("%40", "@"));
     }
 }

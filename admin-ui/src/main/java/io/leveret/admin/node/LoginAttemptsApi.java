@@ -40,7 +40,7 @@ class LoginAttemptsApi {
     @DeleteMapping({"/auth/attempts/{node}", "/auth/attempts/{node}/source"})
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> reset(@PathVariable String node) {
-        return ApiResponses.of(commands.apply(Mutation.act(
+        return ApiResponses.of(commands.apply(Mutation.action(
                 "reset",
                 new Mutation.Subject("login attempts", "", node, null),
                 "DELETE",

@@ -31,7 +31,7 @@ class MaintenanceApi {
     @GetMapping("/nodes/{name}/maintenance")
     @RequiresTag(Tag.MONITORING)
     Object progress(@PathVariable String name) {
-        return queries.get(NodeActions.maintenance(name), MaintenanceView.class);
+        return queries.get(NodeActions.maintenancePath(name), MaintenanceView.class);
     }
 
     @GetMapping("/what-if")

@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 @Page
 @RequiresTag(Tag.ADMINISTRATOR)
 class MaintenancePages {
-    private static final String BACK = "redirect:/maintenance";
+    private static final String REDIRECT = "redirect:/maintenance";
 
     private final BrokerQueries queries;
     private final NodeActions actions;
@@ -37,10 +37,13 @@ class MaintenancePages {
     /** @param drain the node about which the page asks, before it is drained */
     @GetMapping("/maintenance")
     String page(@RequestParam(defaultValue = "") String drain, @ModelAttribute("frame") PageFrame frame, Model model) {
-        JsonNode told = queries.get(ControlPath.of("maintenance"), JsonNode.class);
+        JsonNode statusByNode = queries.get(ControlPath.of("maintenance"), JsonNode.class);
         List<MaintenanceRow> rows = queries.list(ControlPath.of("nodes"), NodeView.class).stream()
                 .map(node -> new MaintenanceRow(
-                        node, told.has(node.name()) ? Json.view(told.get(node.name()), MaintenanceView.class) : null))
+                        node,
+                        statusByNode.has(node.name())
+                                ? Json.fromTree(statusByNode.get(node.name()), MaintenanceView.class)
+                                : null))
                 .toList();
         List<MaintenanceRow> serving =
                 rows.stream().filter(MaintenanceRow::isServing).toList();
@@ -64,7 +67,7 @@ class MaintenancePages {
             actions.drain(node);
             return node + " is being drained. The table shows what is left on it.";
         });
-        return BACK;
+        return REDIRECT;
     }
 
     @PostMapping("/maintenance/revive")
@@ -73,7 +76,7 @@ class MaintenancePages {
             actions.revive(node);
             return node + " accepts clients again, and takes back the queues that it led.";
         });
-        return BACK;
+        return REDIRECT;
     }
 
     @PostMapping("/maintenance/reset")
@@ -86,6 +89,6 @@ class MaintenancePages {
             actions.resetStatistics(node);
             return "The statistics of " + node + " are reset.";
         });
-        return BACK;
+        return REDIRECT;
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param left what is on it; null if it did not tell
  */
 public record MaintenanceRow(NodeView node, @Nullable MaintenanceView left) {
-    private static final int NAMED_MAX = 10;
+    private static final int MAX_LISTED_QUEUES = 10;
 
     public boolean isDraining() {
         return left != null && left.draining();
@@ -69,16 +69,16 @@ public record MaintenanceRow(NodeView node, @Nullable MaintenanceView left) {
 
     /** What a drain would do. */
     public String effect() {
-        MaintenanceView now = Objects.requireNonNull(left);
-        String effect = "This closes " + Formats.count(now.connections(), "connection") + " and moves "
-                + Formats.count(now.leaders(), "leader") + ".";
-        List<String> staying = now.staying();
+        MaintenanceView status = Objects.requireNonNull(left);
+        String effect = "This closes " + Formats.count(status.connections(), "connection") + " and moves "
+                + Formats.count(status.leaders(), "leader") + ".";
+        List<String> staying = status.staying();
         if (staying.isEmpty()) {
             return effect;
         }
         return effect + " No other node can lead " + Formats.count(staying.size(), "queue")
                 + ", which would be unavailable while this node is stopped: "
-                + String.join(", ", staying.subList(0, Math.min(NAMED_MAX, staying.size())))
-                + (staying.size() > NAMED_MAX ? " and others." : ".");
+                + String.join(", ", staying.subList(0, Math.min(MAX_LISTED_QUEUES, staying.size())))
+                + (staying.size() > MAX_LISTED_QUEUES ? " and others." : ".");
     }
 }

@@ -18,29 +18,30 @@ class NodeActions {
         this.statistics = statistics;
     }
 
-    static ControlPath maintenance(String node) {
+    static ControlPath maintenancePath(String node) {
         return ControlPath.of("nodes", node, "maintenance");
     }
 
     CommandResponse drain(String node) {
-        return commands.apply(Mutation.act("drain", subject(node), "PUT", maintenance(node), null));
+        return commands.apply(Mutation.action("drain", subject(node), "PUT", maintenancePath(node), null));
     }
 
     CommandResponse revive(String node) {
-        return commands.apply(Mutation.act("revive", subject(node), "DELETE", maintenance(node), null));
+        return commands.apply(Mutation.action("revive", subject(node), "DELETE", maintenancePath(node), null));
     }
 
     CommandResponse resetStatistics(String node) {
-        return commands.apply(
-                Mutation.act("reset the statistics of", subject(node), "DELETE", ControlPath.of("reset", node), null));
+        return commands.apply(Mutation.action(
+                "reset the statistics of", subject(node), "DELETE", ControlPath.of("reset", node), null));
     }
 
     /** Resets all nodes, and the charts that this admin keeps. */
     CommandResponse resetStatistics() {
-        Mutation.Subject all = new Mutation.Subject("statistics", "", "of all nodes", null);
-        CommandResponse answer = commands.apply(Mutation.act("reset", all, "DELETE", ControlPath.of("reset"), null));
-        statistics.forget();
-        return answer;
+        Mutation.Subject subject = new Mutation.Subject("statistics", "", "of all nodes", null);
+        CommandResponse response =
+                commands.apply(Mutation.action("reset", subject, "DELETE", ControlPath.of("reset"), null));
+        statistics.deleteAll();
+        return response;
     }
 
     private static Mutation.Subject subject(String node) {

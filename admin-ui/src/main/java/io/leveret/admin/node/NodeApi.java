@@ -43,18 +43,18 @@ class NodeApi {
     @GetMapping("/nodes")
     @RequiresTag(Tag.MONITORING)
     Object nodes(HttpServletRequest request) {
-        return ListQuery.whole(request)
+        return ListQuery.unpaged(request)
                 .apply(queries.list(SampleWindows.of(request, ControlPath.of("nodes")), NodeView.class).stream()
-                        .map(node -> shown(node, "true".equals(request.getParameter("memory"))))
+                        .map(node -> toJson(node, "true".equals(request.getParameter("memory"))))
                         .toList());
     }
 
     @GetMapping("/nodes/{name}")
     @RequiresTag(Tag.MONITORING)
     Object node(@PathVariable String name, HttpServletRequest request) {
-        return ListQuery.columns(
+        return ListQuery.selectColumns(
                 request,
-                shown(
+                toJson(
                         find(SampleWindows.of(request, ControlPath.of("nodes", name))),
                         "true".equals(request.getParameter("memory"))));
     }
@@ -74,23 +74,23 @@ class NodeApi {
     }
 
     private NodeView find(ControlPath path) {
-        return ApiException.found(queries.find(path, NodeView.class));
+        return ApiException.orNotFound(queries.find(path, NodeView.class));
     }
 
     /** A node in the form that clients of the HTTP API expect, with the counters beside the other figures. */
-    private static JsonNode shown(NodeView node, boolean withMemory) {
-        ObjectNode shown = (ObjectNode) Json.tree(node);
-        if (shown.remove("counters") instanceof ObjectNode counters) {
-            shown.setAll(counters);
+    private static JsonNode toJson(NodeView node, boolean withMemory) {
+        ObjectNode json = (ObjectNode) Json.toTree(node);
+        if (json.remove("counters") instanceof ObjectNode counters) {
+            json.setAll(counters);
         }
-        if (shown.remove("io_times") instanceof ObjectNode times) {
-            shown.setAll(times);
+        if (json.remove("io_times") instanceof ObjectNode times) {
+            json.setAll(times);
         }
-        shown.remove("memory");
+        json.remove("memory");
         if (withMemory && node.memory() != null) {
-            shown.set("memory", Json.tree(MemoryParts.completed(node.memory())));
+            json.set("memory", Json.toTree(MemoryParts.completed(node.memory())));
         }
-        return shown;
+        return json;
     }
 
     @GetMapping("/feature-flags")

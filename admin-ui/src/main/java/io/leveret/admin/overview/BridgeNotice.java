@@ -7,13 +7,13 @@ import java.util.List;
 
 /** The line of the overview for shovels, federation links or migration bridges that move nothing. */
 public record BridgeNotice(String text, String link) {
-    static List<BridgeNotice> all(List<BridgeSummary> kinds) {
-        return kinds.stream()
-                .filter(each -> each.down() + each.blocked() > 0)
-                .map(each -> switch (each.kind()) {
-                    case "federation" -> of(each, "federation link", "/federation");
-                    case "migration" -> of(each, "migration bridge", "/migration");
-                    default -> of(each, "shovel", "/shovels");
+    static List<BridgeNotice> all(List<BridgeSummary> summaries) {
+        return summaries.stream()
+                .filter(summary -> summary.down() + summary.blocked() > 0)
+                .map(summary -> switch (summary.kind()) {
+                    case "federation" -> of(summary, "federation link", "/federation");
+                    case "migration" -> of(summary, "migration bridge", "/migration");
+                    default -> of(summary, "shovel", "/shovels");
                 })
                 .toList();
     }

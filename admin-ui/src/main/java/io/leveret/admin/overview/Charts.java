@@ -30,11 +30,11 @@ import org.springframework.stereotype.Component;
 @Component
 class Charts {
     private static final Map<String, Duration> SPANS = allSpans();
-    private static final String USUAL = "10 minutes";
-    private static final Duration KEPT_BY_NODES = Duration.ofHours(1);
+    private static final String DEFAULT_SPAN = "10 minutes";
+    private static final Duration NODE_RETENTION = Duration.ofHours(1);
     private static final int STEPS = 30;
-    private static final int STEP_SECONDS_MIN = 5;
-    private static final long RATE_MILLIS = 40_000;
+    private static final int MIN_STEP_SECONDS = 5;
+    private static final long RATE_WINDOW_MILLIS = 40_000;
 
     private final StatisticsSampler statistics;
     private final BrokerQueries queries;
@@ -47,14 +47,14 @@ class Charts {
     /** The spans that this user can choose. */
     static List<String> spans(PageFrame frame) {
         return SPANS.entrySet().stream()
-                .filter(span -> frame.isMonitoring() || span.getValue().compareTo(KEPT_BY_NODES) <= 0)
+                .filter(span -> frame.isMonitoring() || span.getValue().compareTo(NODE_RETENTION) <= 0)
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     List<Chart> of(String span, PageFrame frame) {
-        Duration length = Objects.requireNonNull(SPANS.get(spans(frame).contains(span) ? span : USUAL));
-        List<Sample> samples = frame.isMonitoring() ? statistics.over(length) : ofOwnVhosts(length);
+        Duration length = Objects.requireNonNull(SPANS.get(spans(frame).contains(span) ? span : DEFAULT_SPAN));
+        List<Sample> samples = frame.isMonitoring() ? statistics.samplesForLast(length) : fetchUserVhostSamples(length);
         List<Instant> instants = samples.stream().map(Sample::takenAt).toList();
         return List.of(
                 Chart.of(
@@ -75,11 +75,11 @@ class Charts {
                                 series("Ack", samples, Sample::acked, "/s"))));
     }
 
-    private List<Sample> ofOwnVhosts(Duration span) {
-        String step = Long.toString(Math.max(STEP_SECONDS_MIN, span.toSeconds() / STEPS));
-        ControlPath path = ControlPath.of("overview").recent();
-        for (Window.Figures figures : List.of(Window.Figures.LENGTHS, Window.Figures.MESSAGE_RATES)) {
-            path = path.with(figures.age(), Long.toString(span.toSeconds())).with(figures.interval(), step);
+    private List<Sample> fetchUserVhostSamples(Duration span) {
+        String step = Long.toString(Math.max(MIN_STEP_SECONDS, span.toSeconds() / STEPS));
+        ControlPath path = ControlPath.of("overview").allowingCached();
+        for (Window.Figures metricGroup : List.of(Window.Figures.LENGTHS, Window.Figures.MESSAGE_RATES)) {
+            path = path.with(metricGroup.age(), Long.toString(span.toSeconds())).with(metricGroup.interval(), step);
         }
         OverviewView overview = queries.get(path, OverviewView.class);
         Samples ready = overview.queueTotals().readyRate().samples();
@@ -114,10 +114,10 @@ class Charts {
         if (samples == null || index + 1 >= samples.values().size()) {
             return 0;
         }
-        int steps =
-                (int) Math.min(samples.values().size() - 1 - index, Math.max(1, RATE_MILLIS / samples.everyMillis()));
-        long growth = samples.values().get(index) - samples.values().get(index + steps);
-        return Math.max(0, growth) * 1000.0 / (steps * samples.everyMillis());
+        int steps = (int)
+                Math.min(samples.values().size() - 1 - index, Math.max(1, RATE_WINDOW_MILLIS / samples.everyMillis()));
+        long delta = samples.values().get(index) - samples.values().get(index + steps);
+        return Math.max(0, delta) * 1000.0 / (steps * samples.everyMillis());
     }
 
     private static Chart.Series series(String name, List<Sample> samples, ToDoubleFunction<Sample> value, String unit) {
@@ -130,7 +130,7 @@ class Charts {
     private static Map<String, Duration> allSpans() {
         Map<String, Duration> spans = new LinkedHashMap<>();
         spans.put("1 minute", Duration.ofMinutes(1));
-        spans.put(USUAL, Duration.ofMinutes(10));
+        spans.put(DEFAULT_SPAN, Duration.ofMinutes(10));
         spans.put("1 hour", Duration.ofHours(1));
         spans.put("1 day", Duration.ofDays(1));
         spans.put("1 week", Duration.ofDays(7));

@@ -46,7 +46,7 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
  */
 @Page
 class ClusterPage {
-    private static final int PLACEMENTS_SHOWN = 30;
+    private static final int MAX_PLACEMENT_ROWS = 30;
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -64,12 +64,12 @@ class ClusterPage {
     @RequiresTag(Tag.MONITORING)
     String cluster(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
         List<NodeView> nodes = queries.list(ControlPath.of("nodes"), NodeView.class);
-        List<QueueSafety> groups = frame.judged(queueList.groups());
+        List<QueueSafety> groups = frame.assessSafety(queueList.groups());
         List<PlacementRow> placements = PlacementRow.of(groups, nodes, clock);
         model.addAttribute(
-                "placements", placements.stream().limit(PLACEMENTS_SHOWN).toList());
+                "placements", placements.stream().limit(MAX_PLACEMENT_ROWS).toList());
         model.addAttribute("placementCount", placements.size());
-        model.addAttribute("list", matrix(groups, nodes, request));
+        model.addAttribute("list", replicaMatrix(groups, nodes, request));
         model.addAttribute("nodes", nodes.stream().map(NodeRow::new).toList());
         model.addAttribute(
                 "nodeNames",
@@ -89,17 +89,18 @@ class ClusterPage {
     }
 
     private void addWhatIf(PageFrame frame, HttpServletRequest request, Model model) {
-        List<String> chosen = List.of(Objects.requireNonNullElse(request.getParameterValues("without"), new String[0]));
+        List<String> selectedNodes =
+                List.of(Objects.requireNonNullElse(request.getParameterValues("without"), new String[0]));
         String departure = request.getParameter("if");
-        model.addAttribute("without", chosen);
+        model.addAttribute("without", selectedNodes);
         String zone = request.getParameter("zone");
         if (zone != null) {
             addForecast("lose zone " + zone, ControlPath.of("what-if").with("lose-zone", zone), frame, model);
-        } else if (departure != null && chosen.isEmpty()) {
+        } else if (departure != null && selectedNodes.isEmpty()) {
             model.addAttribute("noForecast", "Choose at least one node.");
         } else if (departure != null) {
             String verb = departure.equals("stop") ? "stop" : "lose";
-            addForecast(verb, ControlPath.of("what-if").with(verb, String.join(",", chosen)), frame, model);
+            addForecast(verb, ControlPath.of("what-if").with(verb, String.join(",", selectedNodes)), frame, model);
         }
     }
 
@@ -107,21 +108,23 @@ class ClusterPage {
         model.addAttribute("departure", departure);
         try {
             model.addAttribute("forecast", queries.get(path, WhatIf.class).naming(frame::shows));
-        } catch (BrokerRefusedException refused) {
-            model.addAttribute("noForecast", "No forecast: " + refused.error().reason());
+        } catch (BrokerRefusedException e) {
+            model.addAttribute("noForecast", "No forecast: " + e.error().reason());
         }
     }
 
-    private TableList<RiskRow> matrix(List<QueueSafety> groups, List<NodeView> nodes, HttpServletRequest request) {
+    private TableList<RiskRow> replicaMatrix(
+            List<QueueSafety> groups, List<NodeView> nodes, HttpServletRequest request) {
         PageQuery query = PageQuery.of(request);
         String leader = query.value("leader");
-        String copies = query.value("copies");
-        Predicate<QueueSafety> isLed = group -> leader.isEmpty() || group.isLedBy(leader);
-        Predicate<QueueSafety> isPlaced = group -> copies.isEmpty()
-                || copies.equals(PlacementRow.Layout.of(group, nodes, clock).key());
+        String placementKey = query.value("copies");
+        Predicate<QueueSafety> matchesLeader = group -> leader.isEmpty() || group.isLedBy(leader);
+        Predicate<QueueSafety> matchesPlacement = group -> placementKey.isEmpty()
+                || placementKey.equals(
+                        PlacementRow.Layout.of(group, nodes, clock).key());
         ListedQueue.Order order =
                 query.value("sort").equals("name") ? ListedQueue.Order.byName() : ListedQueue.Order.bySafety();
-        TableList<ListedQueue> page = ListedQueue.page(groups, isLed.and(isPlaced), order, request);
+        TableList<ListedQueue> page = ListedQueue.page(groups, matchesLeader.and(matchesPlacement), order, request);
         return page.withRows(page.rows().stream()
                 .map(queue -> RiskRow.of(queue, nodes, clock))
                 .toList());
@@ -129,7 +132,7 @@ class ClusterPage {
 
     @PostMapping("/cluster")
     @RequiresTag(Tag.ADMINISTRATOR)
-    String change(
+    String submit(
             @RequestParam Map<String, String> fields,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
@@ -137,11 +140,11 @@ class ClusterPage {
             switch (fields.getOrDefault("do", "")) {
                 case "rebalance" -> rebalance(fields, frame, flash);
                 case "name" -> rename(fields.getOrDefault("name", "").strip(), flash);
-                case "forget" -> forget(fields, flash);
+                case "forget" -> forgetNode(fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no such action.");
             }
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute("refused", e.error().reason());
         }
         return "redirect:/cluster";
     }
@@ -149,20 +152,20 @@ class ClusterPage {
     private void rebalance(Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
         boolean isLeadersOnly = fields.containsKey("leaders_only");
         if (!Confirmation.isConfirmed(fields)) {
-            beforeRebalancing(frame.cluster(), isLeadersOnly).askUnlessConfirmed(fields);
+            rebalanceConfirmation(frame.cluster(), isLeadersOnly).requireConfirmed(fields);
         }
         commands.apply(ClusterMutations.rebalance(null, isLeadersOnly));
         flash.addFlashAttribute(
                 "done", "Rebalancing has started. The table below shows where the replicas and leaders are.");
     }
 
-    private Confirmation beforeRebalancing(ClusterState cluster, boolean isLeadersOnly) {
+    private Confirmation rebalanceConfirmation(ClusterState cluster, boolean isLeadersOnly) {
         // A node of release 1.0.0 moves only leaders.
         RebalancePlan plan = queries.find(ClusterMutations.rebalancePlan(null, isLeadersOnly), RebalancePlan.class)
                 .orElseGet(() -> new RebalancePlan(
                         List.of(), queries.list(ControlPath.of("rebalance", "queues"), QueueMoves.class), List.of()));
-        String replicas = total(plan.replicas(), "replica");
-        String leaders = total(plan.leaders(), "leader");
+        String replicas = formatTotal(plan.replicas(), "replica");
+        String leaders = formatTotal(plan.leaders(), "leader");
         List<String> consequences = new ArrayList<>();
         consequences.add(
                 plan.replicas().isEmpty()
@@ -173,20 +176,22 @@ class ClusterPage {
         return new Confirmation(
                 "Rebalance queues?",
                 consequences,
-                Stream.concat(lines(plan.replicas(), "replica", cluster), lines(plan.leaders(), "leader", cluster))
+                Stream.concat(
+                                describeMoves(plan.replicas(), "replica", cluster),
+                                describeMoves(plan.leaders(), "leader", cluster))
                         .toList(),
                 "Rebalance, move " + (plan.replicas().isEmpty() ? "" : replicas + " and ") + leaders,
                 "/cluster");
     }
 
-    private static String total(List<QueueMoves> moves, String what) {
-        return Formats.count(moves.stream().mapToLong(QueueMoves::queues).sum(), what);
+    private static String formatTotal(List<QueueMoves> moves, String noun) {
+        return Formats.count(moves.stream().mapToLong(QueueMoves::queues).sum(), noun);
     }
 
-    private static Stream<String> lines(List<QueueMoves> moves, String what, ClusterState cluster) {
+    private static Stream<String> describeMoves(List<QueueMoves> moves, String noun, ClusterState cluster) {
         return moves.stream()
                 .map(each -> cluster.shortName(each.from()) + " → " + cluster.shortName(each.to()) + ": "
-                        + Formats.count(each.queues(), what));
+                        + Formats.count(each.queues(), noun));
     }
 
     private void rename(String name, RedirectAttributes flash) {
@@ -198,7 +203,7 @@ class ClusterPage {
         flash.addFlashAttribute("done", "The name of the cluster is " + name + ".");
     }
 
-    private void forget(Map<String, String> fields, RedirectAttributes flash) {
+    private void forgetNode(Map<String, String> fields, RedirectAttributes flash) {
         String node = fields.getOrDefault("node", "");
         Confirmation.of(
                         "Forget node " + node + "?",
@@ -207,7 +212,7 @@ class ClusterPage {
                                 + "which sets its messages aside. If its disk is intact, start it instead.",
                         "Forget node",
                         "/cluster")
-                .askUnlessConfirmed(fields);
+                .requireConfirmed(fields);
         commands.apply(Mutation.delete("node", "", node, ControlPath.of("nodes", node)));
         flash.addFlashAttribute("done", "Node " + node + " is removed from the cluster.");
     }
@@ -218,15 +223,15 @@ class ClusterPage {
         NodeView node = queries.get(ControlPath.of("nodes", name), NodeView.class);
         model.addAttribute("row", new NodeRow(node));
         model.addAttribute("one", node);
-        model.addAttribute("dead", node.isRunning() ? List.of() : dead(name, frame));
+        model.addAttribute("dead", node.isRunning() ? List.of() : downNotices(name, frame));
         model.addAttribute("alarms", AlarmBanners.ofNode(node, frame.cluster()));
         model.addAttribute("detail", new NodeDetail(node));
         model.addAttribute("past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.NODE, "", name));
         return "node/page";
     }
 
-    private List<DownNodeNotice> dead(String name, PageFrame frame) {
-        List<QueueSafety> queues = frame.judged(queueList.groups());
+    private List<DownNodeNotice> downNotices(String name, PageFrame frame) {
+        List<QueueSafety> queues = frame.assessSafety(queueList.groups());
         return DownNodeNotice.all(frame.cluster(), queues, clock).stream()
                 .filter(node -> node.name().equals(name))
                 .toList();

@@ -46,16 +46,16 @@ public record DownNodeNotice(String name, String since, String held) {
             return "It is a witness: it holds no queues, but its vote is missing.";
         }
         ClusterState.Absence absence = cluster.absence(node.name());
-        Integer led = absence == null ? null : absence.led();
-        long waiting = queues.stream()
+        Integer leaderCount = absence == null ? null : absence.led();
+        long leaderlessCount = queues.stream()
                 .filter(queue -> node.name().equals(queue.queue().leader()))
                 .mapToLong(QueueSafety::count)
                 .sum();
-        return (led == null || led == 0 ? "" : "It led " + Formats.count(led, "queue") + ". ")
+        return (leaderCount == null || leaderCount == 0 ? "" : "It led " + Formats.count(leaderCount, "queue") + ". ")
                 + "It has replicas of " + Formats.count((long) node.leaders() + node.mirrors(), "queue") + "."
-                + (waiting == 0
+                + (leaderlessCount == 0
                         ? ""
-                        : " Without it, " + Formats.count(waiting, "queue") + (waiting == 1 ? " has" : " have")
-                                + " no leader.");
+                        : " Without it, " + Formats.count(leaderlessCount, "queue")
+                                + (leaderlessCount == 1 ? " has" : " have") + " no leader.");
     }
 }

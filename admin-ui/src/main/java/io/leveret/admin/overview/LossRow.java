@@ -8,7 +8,7 @@ import java.util.Locale;
 
 /** A row of "What is safe": the loss of one node, in numbers, words and a bar. */
 public record LossRow(NodeLoss loss, String shortNode) {
-    private static final double WHOLE = 100.0;
+    private static final double FULL_WIDTH = 100.0;
 
     public String node() {
         return loss.node();
@@ -67,8 +67,8 @@ public record LossRow(NodeLoss loss, String shortNode) {
         return width(loss.failOver() + loss.nack() + loss.incomplete());
     }
 
-    private String width(int part) {
-        int all = loss.failOver() + loss.nack() + loss.incomplete() + loss.unavailable();
-        return String.format(Locale.ROOT, "%.1f", all == 0 ? 0.0 : part * WHOLE / all);
+    private String width(int count) {
+        int total = loss.failOver() + loss.nack() + loss.incomplete() + loss.unavailable();
+        return String.format(Locale.ROOT, "%.1f", total == 0 ? 0.0 : count * FULL_WIDTH / total);
     }
 }

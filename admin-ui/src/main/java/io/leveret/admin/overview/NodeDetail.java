@@ -13,7 +13,7 @@ import java.util.Map;
 /** Further figures for the page of one node. The lists are empty when the node is down. */
 public record NodeDetail(NodeView node) {
     /** Readable names for the keys of the memory breakdown. */
-    private static final Map<String, String> MEMORY = Map.of(
+    private static final Map<String, String> MEMORY_LABELS = Map.of(
             "queue_procs",
             "Messages in queues",
             "other_proc",
@@ -27,7 +27,7 @@ public record NodeDetail(NodeView node) {
             "other_system",
             "Other process memory");
 
-    private static final Map<String, String> COUNTERS = Map.ofEntries(
+    private static final Map<String, String> COUNTER_LABELS = Map.ofEntries(
             Map.entry("connection_created", "Connections opened"),
             Map.entry("connection_closed", "Connections closed"),
             Map.entry("channel_created", "Channels opened"),
@@ -55,13 +55,13 @@ public record NodeDetail(NodeView node) {
         if (counters != null) {
             counters.counts()
                     .forEach((name, count) -> list.add(new Counter(
-                            COUNTERS.getOrDefault(name, name),
+                            COUNTER_LABELS.getOrDefault(name, name),
                             name.endsWith("_bytes") ? Formats.bytes(count.total()) : Formats.number(count.total()),
                             name.endsWith("_bytes")
                                     ? Formats.bytes(Math.round(count.perSecond()))
                                     : Formats.rate(count.perSecond()))));
             // The other counters are only there for tools that expect them.
-            list.removeIf(counter -> !COUNTERS.containsValue(counter.name()));
+            list.removeIf(counter -> !COUNTER_LABELS.containsValue(counter.name()));
             list.sort(Comparator.comparing(Counter::name));
         }
         return list;
@@ -70,17 +70,17 @@ public record NodeDetail(NodeView node) {
     /** The largest first. */
     public List<MemoryCategory> memory() {
         Map<String, Object> memory = node.memory();
-        List<MemoryCategory> parts = new ArrayList<>();
+        List<MemoryCategory> categories = new ArrayList<>();
         if (memory != null) {
             memory.forEach((name, bytes) -> {
                 if (bytes instanceof Number number) {
-                    parts.add(new MemoryCategory(
-                            MEMORY.getOrDefault(name, name), number.longValue(), Formats.bytes(number)));
+                    categories.add(new MemoryCategory(
+                            MEMORY_LABELS.getOrDefault(name, name), number.longValue(), Formats.bytes(number)));
                 }
             });
-            parts.sort(Comparator.comparingLong(MemoryCategory::bytes).reversed());
+            categories.sort(Comparator.comparingLong(MemoryCategory::bytes).reversed());
         }
-        return parts;
+        return categories;
     }
 
     public long memoryMax() {
@@ -89,20 +89,18 @@ public record NodeDetail(NodeView node) {
 
     /** Process, version, settings and folders. */
     public Map<String, String> facts() {
-        NodeFigures figures = node.figures();
+        NodeFigures stats = node.figures();
         Map<String, String> facts = new LinkedHashMap<>();
-        if (figures != null) {
-            facts.put("Process", figures.processId() == null ? Formats.UNKNOWN : figures.processId());
-            facts.put("Processors", Formats.number(figures.processors()));
-            facts.put("Threads", Formats.number(figures.threadsUsed()));
-            facts.put("Sockets", Formats.number(figures.socketsUsed()));
-            facts.put("Memory high watermark", Formats.bytes(figures.memoryLimit()));
-            facts.put("Maximum heap", Formats.bytes(figures.heapMax()));
-            facts.put("Disk free limit", Formats.bytes(figures.diskFreeLimit()));
-            facts.put(
-                    "Heartbeat timeout",
-                    figures.netTicktime() == null ? Formats.UNKNOWN : figures.netTicktime() + " s");
-            facts.put("Data directory", figures.dataFolder() == null ? Formats.UNKNOWN : figures.dataFolder());
+        if (stats != null) {
+            facts.put("Process", stats.processId() == null ? Formats.UNKNOWN : stats.processId());
+            facts.put("Processors", Formats.number(stats.processors()));
+            facts.put("Threads", Formats.number(stats.threadsUsed()));
+            facts.put("Sockets", Formats.number(stats.socketsUsed()));
+            facts.put("Memory high watermark", Formats.bytes(stats.memoryLimit()));
+            facts.put("Maximum heap", Formats.bytes(stats.heapMax()));
+            facts.put("Disk free limit", Formats.bytes(stats.diskFreeLimit()));
+            facts.put("Heartbeat timeout", stats.netTicktime() == null ? Formats.UNKNOWN : stats.netTicktime() + " s");
+            facts.put("Data directory", stats.dataFolder() == null ? Formats.UNKNOWN : stats.dataFolder());
         }
         facts.put(
                 "Metadata",

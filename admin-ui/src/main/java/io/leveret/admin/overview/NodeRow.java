@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A node in the list. */
 public record NodeRow(NodeView node) {
     /** The share of the limit from which on the meter warns. */
-    private static final double NEAR_LIMIT = 0.8;
+    private static final double WARNING_THRESHOLD = 0.8;
 
     public String name() {
         return node.name();
@@ -24,26 +24,26 @@ public record NodeRow(NodeView node) {
     }
 
     public String up() {
-        NodeFigures figures = node.figures();
-        Long uptime = figures == null ? null : figures.uptime();
+        NodeFigures stats = node.figures();
+        Long uptime = stats == null ? null : stats.uptime();
         return uptime == null || !node.isRunning() ? "" : "up " + Formats.duration(Duration.ofMillis(uptime));
     }
 
     public Pill state() {
-        NodeFigures figures = node.figures();
+        NodeFigures stats = node.figures();
         if (!node.isRunning()) {
             return Pill.of("bad", "down");
         }
-        if (figures != null && Boolean.TRUE.equals(figures.isDiskHanging())) {
+        if (stats != null && Boolean.TRUE.equals(stats.isDiskHanging())) {
             return Pill.of("bad", "disk hangs");
         }
         if (node.isPaused()) {
             return Pill.of("bad", "paused, no majority");
         }
-        if (figures != null && Boolean.TRUE.equals(figures.isMemoryAlarm())) {
+        if (stats != null && Boolean.TRUE.equals(stats.isMemoryAlarm())) {
             return Pill.of("bad", "memory alarm");
         }
-        if (figures != null && Boolean.TRUE.equals(figures.isDiskAlarm())) {
+        if (stats != null && Boolean.TRUE.equals(stats.isDiskAlarm())) {
             return Pill.of("bad", "disk alarm");
         }
         if (!node.partitions().isEmpty()) {
@@ -61,51 +61,51 @@ public record NodeRow(NodeView node) {
 
     /** {@code 310 MB of 1.6 GB}, or {@code 310 MB, heap 120 MB of 2.3 GB} */
     public String memory() {
-        NodeFigures figures = node.figures();
-        if (figures == null || !hasMemory()) {
+        NodeFigures stats = node.figures();
+        if (stats == null || !hasMemory()) {
             return Formats.UNKNOWN;
         }
-        String share = Formats.bytes(memoryUsed()) + " of " + Formats.bytes(memoryLimit());
-        return isHeapFirst(figures) ? Formats.bytes(figures.memoryUsed()) + ", heap " + share : share;
+        String usage = Formats.bytes(memoryUsed()) + " of " + Formats.bytes(memoryLimit());
+        return isLimitedByHeap(stats) ? Formats.bytes(stats.memoryUsed()) + ", heap " + usage : usage;
     }
 
     /** What counts against {@link #memoryLimit}. */
     public @Nullable Long memoryUsed() {
-        NodeFigures figures = node.figures();
-        return figures == null ? null : isHeapFirst(figures) ? figures.heapUsed() : figures.memoryUsed();
+        NodeFigures stats = node.figures();
+        return stats == null ? null : isLimitedByHeap(stats) ? stats.heapUsed() : stats.memoryUsed();
     }
 
     /** The lower of the watermark and the heap's size. Either raises the alarm. */
     public @Nullable Long memoryLimit() {
-        NodeFigures figures = node.figures();
-        return figures == null ? null : isHeapFirst(figures) ? figures.heapMax() : figures.memoryLimit();
+        NodeFigures stats = node.figures();
+        return stats == null ? null : isLimitedByHeap(stats) ? stats.heapMax() : stats.memoryLimit();
     }
 
     /** Nodes of earlier releases do not tell their heap. An alarm at the watermark is shown against that. */
-    private static boolean isHeapFirst(NodeFigures figures) {
-        Long heap = figures.heapMax();
-        Long limit = figures.memoryLimit();
-        Long used = figures.memoryUsed();
+    private static boolean isLimitedByHeap(NodeFigures stats) {
+        Long heap = stats.heapMax();
+        Long limit = stats.memoryLimit();
+        Long used = stats.memoryUsed();
         return heap != null && limit != null && used != null && heap < limit && used <= limit;
     }
 
     public @Nullable Long memoryNear() {
         Long limit = memoryLimit();
-        return limit == null ? null : Long.valueOf((long) (limit * NEAR_LIMIT));
+        return limit == null ? null : Long.valueOf((long) (limit * WARNING_THRESHOLD));
     }
 
     public String disk() {
-        NodeFigures figures = node.figures();
-        return Formats.bytes(figures == null ? null : figures.diskFree());
+        NodeFigures stats = node.figures();
+        return Formats.bytes(stats == null ? null : stats.diskFree());
     }
 
     public String files() {
-        NodeFigures figures = node.figures();
-        if (figures == null || figures.filesUsed() == null) {
+        NodeFigures stats = node.figures();
+        if (stats == null || stats.filesUsed() == null) {
             return Formats.UNKNOWN;
         }
-        return Formats.number(figures.filesUsed())
-                + (figures.filesTotal() == null ? "" : " of " + Formats.number(figures.filesTotal()));
+        return Formats.number(stats.filesUsed())
+                + (stats.filesTotal() == null ? "" : " of " + Formats.number(stats.filesTotal()));
     }
 
     public String leaders() {

@@ -31,14 +31,14 @@ import tools.jackson.databind.node.ObjectNode;
 @Api
 class OverviewApi {
     /** Fields that only users with the tag monitoring may see. */
-    private static final List<String> OF_NODES = List.of("node", "listeners", "contexts");
+    private static final List<String> MONITORING_ONLY_FIELDS = List.of("node", "listeners", "contexts");
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
-    private final String ownNode;
+    private final String localNode;
 
-    OverviewApi(BrokerQueries queries, BrokerCommands commands, @Value("${leveret.own-node:}") String ownNode) {
-        this.ownNode = ownNode;
+    OverviewApi(BrokerQueries queries, BrokerCommands commands, @Value("${leveret.own-node:}") String localNode) {
+        this.localNode = localNode;
         this.queries = queries;
         this.commands = commands;
     }
@@ -46,23 +46,23 @@ class OverviewApi {
     @GetMapping("/overview")
     Object overview(HttpServletRequest request, SignedInUser user) {
         ControlPath path = SampleWindows.of(request, ControlPath.of("overview"));
-        ObjectNode overview = (ObjectNode) Json.tree(queries.get(path, OverviewView.class));
+        ObjectNode overview = (ObjectNode) Json.toTree(queries.get(path, OverviewView.class));
         // Monitoring tools take this for the node of the host that they ask, also while another node responds.
-        if (!ownNode.isEmpty()) {
-            overview.put("node", ownNode);
+        if (!localNode.isEmpty()) {
+            overview.put("node", localNode);
         }
-        showOwnPort(overview, request);
+        substituteAdminPort(overview, request);
         if (!user.has(Tag.MONITORING)) {
-            OF_NODES.forEach(overview::remove);
+            MONITORING_ONLY_FIELDS.forEach(overview::remove);
         }
-        return ListQuery.columns(request, overview);
+        return ListQuery.selectColumns(request, overview);
     }
 
     /** Nodes tell the ports of their control API, which only this process uses. Clients of the HTTP API use this one. */
-    private static void showOwnPort(ObjectNode overview, HttpServletRequest request) {
+    private static void substituteAdminPort(ObjectNode overview, HttpServletRequest request) {
         int port = request.getLocalPort();
-        for (JsonNode each : overview.path("listeners")) {
-            if (each.path("protocol").asString("").equals("http") && each instanceof ObjectNode listener) {
+        for (JsonNode element : overview.path("listeners")) {
+            if (element.path("protocol").asString("").equals("http") && element instanceof ObjectNode listener) {
                 listener.put("ip_address", "::").put("port", port);
             }
         }

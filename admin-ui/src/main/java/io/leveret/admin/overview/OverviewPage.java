@@ -30,7 +30,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 /** The first page: the safety of the queues, totals, charts and nodes. */
 @Page
 class OverviewPage {
-    private static final int CHANGES_SHOWN = 6;
+    private static final int MAX_RECENT_CHANGES = 6;
 
     private final BrokerQueries queries;
     private final History history;
@@ -58,18 +58,18 @@ class OverviewPage {
             @ModelAttribute("frame") PageFrame frame,
             HttpServletRequest request,
             Model model) {
-        OverviewView overview = queries.get(ControlPath.of("overview").recent(), OverviewView.class);
+        OverviewView overview = queries.get(ControlPath.of("overview").allowingCached(), OverviewView.class);
         ClusterState cluster = frame.cluster();
-        List<QueueSafety> queues = frame.judged(queueList.groups());
+        List<QueueSafety> queues = frame.assessSafety(queueList.groups());
         model.addAttribute("alarms", AlarmBanners.of(cluster));
         model.addAttribute("dead", DownNodeNotice.all(cluster, queues, clock));
         model.addAttribute("setAside", frame.isMonitoring() ? SetAsideNotice.all(cluster) : List.of());
-        model.addAttribute("bridges", frame.isMonitoring() ? bridges() : List.of());
+        model.addAttribute("bridges", frame.isMonitoring() ? bridgeNotices() : List.of());
         model.addAttribute("safety", SafetyPanel.of(queues, cluster));
         model.addAttribute("nodes", cluster.nodes().stream().map(NodeRow::new).toList());
         model.addAttribute("totals", totals(overview, queues));
         model.addAttribute("ports", ports(overview.listeners(), request));
-        model.addAttribute("changes", frame.isAdministrator() ? history.newest(CHANGES_SHOWN) : List.of());
+        model.addAttribute("changes", frame.isAdministrator() ? history.newest(MAX_RECENT_CHANGES) : List.of());
         model.addAttribute("span", span);
         model.addAttribute("spans", Charts.spans(frame));
         model.addAttribute("charts", charts.of(span, frame));
@@ -77,7 +77,7 @@ class OverviewPage {
     }
 
     /** Nodes of earlier releases do not know the question. */
-    private List<BridgeNotice> bridges() {
+    private List<BridgeNotice> bridgeNotices() {
         return BridgeNotice.all(queries.find(ControlPath.of("bridges"), BridgeSummary[].class)
                 .map(List::of)
                 .orElse(List.of()));

@@ -45,7 +45,7 @@ public record PlacementRow(Layout shape, long count) {
                 .collect(Collectors.groupingBy(
                         group -> Layout.of(group, nodes, clock), Collectors.summingLong(QueueSafety::count)));
         return counts.entrySet().stream()
-                .map(each -> new PlacementRow(each.getKey(), each.getValue()))
+                .map(entry -> new PlacementRow(entry.getKey(), entry.getValue()))
                 .sorted(WORST_FIRST)
                 .toList();
     }

@@ -25,7 +25,7 @@ import java.util.Map;
  * @param isUrgent whether the panel comes before the figures. Queues that nobody has mirrored are no incident.
  */
 public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses, String others, boolean isUrgent) {
-    private static final int EXAMPLES = 3;
+    private static final int MAX_EXAMPLES = 3;
 
     /** A link to a queue. */
     public record Example(String name, String link) {}
@@ -65,12 +65,12 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
         for (QueueSafety queue : queues) {
             counts.merge(queue.verdict(), (long) queue.count(), Long::sum);
             queue.reasons()
-                    .forEach(reason -> byReason.computeIfAbsent(reason, first -> new ArrayList<>())
+                    .forEach(reason -> byReason.computeIfAbsent(reason, key -> new ArrayList<>())
                             .add(queue));
         }
         List<Group> groups = byReason.entrySet().stream()
-                .filter(same -> !same.getKey().verdict().isFine())
-                .map(same -> group(same.getKey(), same.getValue()))
+                .filter(entry -> !entry.getKey().verdict().isFine())
+                .map(entry -> group(entry.getKey(), entry.getValue()))
                 .toList();
         boolean hasForecast = queues.stream().allMatch(QueueSafety::hasForecast);
         List<LossRow> losses = cluster.nodes().stream()
@@ -78,7 +78,7 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
                 .filter(node -> cluster.hasSpareNode() && node.isRunning() && node.role() != NodeRole.WITNESS)
                 .map(node -> new LossRow(NodeLoss.of(node.name(), queues), cluster.shortName(node.name())))
                 .toList();
-        boolean isUrgent = !cluster.isWell()
+        boolean isUrgent = !cluster.isHealthy()
                 || groups.stream().anyMatch(group -> group.reason().verdict() != Verdict.ONE_COPY);
         return new SafetyPanel(Verdicts.summary(cluster, counts), groups, losses, others(counts, cluster), isUrgent);
     }
@@ -94,7 +94,7 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
         return queues.stream()
                 .flatMap(group -> group.names().stream()
                         .map(name -> new Example(name, Paths.queue(group.queue().vhost(), name))))
-                .limit(EXAMPLES)
+                .limit(MAX_EXAMPLES)
                 .toList();
     }
 

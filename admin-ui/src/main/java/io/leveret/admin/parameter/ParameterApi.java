@@ -41,24 +41,24 @@ class ParameterApi {
 
     @GetMapping("/parameters")
     Object parameters(HttpServletRequest request, SignedInUser user) {
-        return visible(ControlPath.of("parameters"), request, user);
+        return listInUserVhosts(ControlPath.of("parameters"), request, user);
     }
 
     @GetMapping("/parameters/{component}")
     Object parameters(@PathVariable String component, HttpServletRequest request, SignedInUser user) {
-        return visible(ControlPath.of("parameters", component), request, user);
+        return listInUserVhosts(ControlPath.of("parameters", component), request, user);
     }
 
     @GetMapping("/parameters/{component}/{vhost}")
     Object parameters(@PathVariable String component, @PathVariable String vhost, SignedInUser user) {
-        return shown(ControlPath.of("parameters", component, vhost), user);
+        return listVisible(ControlPath.of("parameters", component, vhost), user);
     }
 
     @GetMapping("/parameters/{component}/{vhost}/{name}")
     Object parameter(
             @PathVariable String component, @PathVariable String vhost, @PathVariable String name, SignedInUser user) {
-        return ApiException.found(
-                queries.find(path(component, vhost, name), ParameterView.class).filter(each -> isShown(each, user)));
+        return ApiException.orNotFound(queries.find(path(component, vhost, name), ParameterView.class)
+                .filter(parameter -> isVisibleTo(parameter, user)));
     }
 
     @PutMapping("/parameters/{component}/{vhost}/{name}")
@@ -87,7 +87,8 @@ class ParameterApi {
 
     @GetMapping("/global-parameters/{name}")
     Object globalParameter(@PathVariable String name) {
-        return ApiException.found(queries.find(ControlPath.of("global-parameters", name), GlobalParameterView.class));
+        return ApiException.orNotFound(
+                queries.find(ControlPath.of("global-parameters", name), GlobalParameterView.class));
     }
 
     @PutMapping("/global-parameters/{name}")
@@ -104,17 +105,18 @@ class ParameterApi {
                 Mutation.delete("global parameter", "", name, ControlPath.of("global-parameters", name))));
     }
 
-    private Object visible(ControlPath path, HttpServletRequest request, SignedInUser user) {
-        return ListQuery.of(request).apply(VhostFilter.in(shown(path, user), ParameterView::vhost, user::maySee));
+    private Object listInUserVhosts(ControlPath path, HttpServletRequest request, SignedInUser user) {
+        return ListQuery.of(request)
+                .apply(VhostFilter.filter(listVisible(path, user), ParameterView::vhost, user::maySee));
     }
 
-    private List<ParameterView> shown(ControlPath path, SignedInUser user) {
+    private List<ParameterView> listVisible(ControlPath path, SignedInUser user) {
         return queries.list(path, ParameterView.class).stream()
-                .filter(each -> isShown(each, user))
+                .filter(parameter -> isVisibleTo(parameter, user))
                 .toList();
     }
 
-    private static boolean isShown(ParameterView parameter, SignedInUser user) {
+    private static boolean isVisibleTo(ParameterView parameter, SignedInUser user) {
         return user.isAdministrator() || !ParameterDefinition.isStandbyLink(parameter.component(), parameter.value());
     }
 

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * @param policy empty if only an operator policy applies
  */
 public record PendingSync(String vhost, String policy, long queues) {
-    private static final int SHOWN_MAX = 10;
+    private static final int MAX_ENTRIES = 10;
 
     /** Those with the most queues. */
     static List<PendingSync> of(List<QueueSafety> groups) {
@@ -26,12 +26,13 @@ public record PendingSync(String vhost, String policy, long queues) {
                         Collectors.summingLong(QueueSafety::count)))
                 .entrySet()
                 .stream()
-                .map(each -> new PendingSync(each.getKey().get(0), each.getKey().get(1), each.getValue()))
+                .map(entry ->
+                        new PendingSync(entry.getKey().get(0), entry.getKey().get(1), entry.getValue()))
                 .sorted(Comparator.comparingLong(PendingSync::queues)
                         .reversed()
                         .thenComparing(PendingSync::vhost)
                         .thenComparing(PendingSync::policy))
-                .limit(SHOWN_MAX)
+                .limit(MAX_ENTRIES)
                 .toList();
     }
 

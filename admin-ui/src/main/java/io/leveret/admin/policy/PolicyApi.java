@@ -47,18 +47,18 @@ class PolicyApi {
 
     @GetMapping("/policies")
     Object policies(HttpServletRequest request, SignedInUser user) {
-        return all(POLICIES, request, user);
+        return listAll(POLICIES, request, user);
     }
 
     @GetMapping("/policies/{vhost}")
     Object policies(@PathVariable String vhost, HttpServletRequest request) {
-        return ListQuery.whole(request).apply(queries.list(ControlPath.of(POLICIES, vhost), PolicyView.class));
+        return ListQuery.unpaged(request).apply(queries.list(ControlPath.of(POLICIES, vhost), PolicyView.class));
     }
 
     @GetMapping("/policies/{vhost}/{name}")
     @RequiresTag(Tag.POLICYMAKER)
     Object policy(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
-        return one(POLICIES, vhost, name, request);
+        return getOne(POLICIES, vhost, name, request);
     }
 
     @PutMapping("/policies/{vhost}/{name}")
@@ -81,18 +81,19 @@ class PolicyApi {
 
     @GetMapping("/operator-policies")
     Object operatorPolicies(HttpServletRequest request, SignedInUser user) {
-        return all(OPERATOR_POLICIES, request, user);
+        return listAll(OPERATOR_POLICIES, request, user);
     }
 
     @GetMapping("/operator-policies/{vhost}")
     Object operatorPolicies(@PathVariable String vhost, HttpServletRequest request) {
-        return ListQuery.whole(request).apply(queries.list(ControlPath.of(OPERATOR_POLICIES, vhost), PolicyView.class));
+        return ListQuery.unpaged(request)
+                .apply(queries.list(ControlPath.of(OPERATOR_POLICIES, vhost), PolicyView.class));
     }
 
     @GetMapping("/operator-policies/{vhost}/{name}")
     @RequiresTag(Tag.POLICYMAKER)
     Object operatorPolicy(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
-        return one(OPERATOR_POLICIES, vhost, name, request);
+        return getOne(OPERATOR_POLICIES, vhost, name, request);
     }
 
     @PutMapping("/operator-policies/{vhost}/{name}")
@@ -114,20 +115,20 @@ class PolicyApi {
         return remove(OPERATOR_POLICIES, "operator policy", vhost, name, request);
     }
 
-    private Object all(String path, HttpServletRequest request, SignedInUser user) {
+    private Object listAll(String path, HttpServletRequest request, SignedInUser user) {
         List<PolicyView> policies = queries.list(ControlPath.of(path), PolicyView.class);
-        return ListQuery.whole(request).apply(VhostFilter.in(policies, PolicyView::vhost, user::maySee));
+        return ListQuery.unpaged(request).apply(VhostFilter.filter(policies, PolicyView::vhost, user::maySee));
     }
 
-    private Object one(String path, String vhost, String name, HttpServletRequest request) {
-        return ListQuery.columns(
-                request, ApiException.found(queries.find(ControlPath.of(path, vhost, name), PolicyView.class)));
+    private Object getOne(String path, String vhost, String name, HttpServletRequest request) {
+        return ListQuery.selectColumns(
+                request, ApiException.orNotFound(queries.find(ControlPath.of(path, vhost, name), PolicyView.class)));
     }
 
     private ResponseEntity<Object> remove(
             String path, String kind, String vhost, String name, HttpServletRequest request) {
         ControlPath policy = ControlPath.of(path, vhost, name);
-        if (DryRun.isAskedBy(request)) {
+        if (DryRun.isRequested(request)) {
             return ResponseEntity.ok(queries.get(policy.plus("deletion"), PolicyPreview.class));
         }
         return ApiResponses.of(commands.apply(Mutation.delete(kind, vhost, name, policy)));
@@ -136,10 +137,11 @@ class PolicyApi {
     private ResponseEntity<Object> put(
             String path, String kind, String vhost, String name, byte @Nullable [] body, HttpServletRequest request) {
         JsonBody policy = JsonBody.of(body).require("pattern", "definition");
-        if (DryRun.isAskedBy(request)) {
-            Map<String, Object> question = new LinkedHashMap<>(policy.fields());
-            question.putAll(Map.of("vhost", vhost, "name", name));
-            return ResponseEntity.ok(queries.ask(ControlPath.of(path, "preview"), question, PolicyPreview.class));
+        if (DryRun.isRequested(request)) {
+            Map<String, Object> previewRequest = new LinkedHashMap<>(policy.fields());
+            previewRequest.putAll(Map.of("vhost", vhost, "name", name));
+            return ResponseEntity.ok(
+                    queries.query(ControlPath.of(path, "preview"), previewRequest, PolicyPreview.class));
         }
         return ApiResponses.of(
                 commands.apply(Mutation.put(kind, vhost, name, ControlPath.of(path, vhost, name), policy.fields())));

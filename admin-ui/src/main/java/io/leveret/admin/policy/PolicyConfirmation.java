@@ -22,7 +22,7 @@ record PolicyConfirmation(String policy, List<Integer> counts) {
 
     /** @param form without faults */
     static PolicyConfirmation of(PolicyForm form, @Nullable PolicyPreview effects) {
-        String json = Json.text(List.of(form.vhost(), form.name(), form.body()));
+        String json = Json.serialize(List.of(form.vhost(), form.name(), form.body()));
         return new PolicyConfirmation(
                 DigestUtils.md5DigestAsHex(json.getBytes(StandardCharsets.UTF_8)),
                 effects == null
@@ -34,14 +34,15 @@ record PolicyConfirmation(String policy, List<Integer> counts) {
     }
 
     /** The value of the hidden field. */
-    String text() {
+    String encode() {
         return policy + counts.stream().map(count -> "." + count).collect(Collectors.joining());
     }
 
     /** Whether the user has agreed to the same policy, with at least these effects. */
-    boolean isGivenBy(String text) {
-        String[] agreed = text.split("\\.", -1);
-        return text.matches(policy + "(\\.[0-9]{1,9}){" + counts.size() + "}")
-                && IntStream.range(0, counts.size()).allMatch(i -> counts.get(i) <= Integer.parseInt(agreed[i + 1]));
+    boolean isCoveredBy(String submitted) {
+        String[] confirmedCounts = submitted.split("\\.", -1);
+        return submitted.matches(policy + "(\\.[0-9]{1,9}){" + counts.size() + "}")
+                && IntStream.range(0, counts.size())
+                        .allMatch(i -> counts.get(i) <= Integer.parseInt(confirmedCounts[i + 1]));
     }
 }

@@ -38,7 +38,7 @@ final class PolicyDeleter {
             return ControlPath.of(page, vhost, name);
         }
 
-        String words() {
+        String describe() {
             return kind + " " + name + " in " + vhost;
         }
     }
@@ -46,16 +46,16 @@ final class PolicyDeleter {
     void delete(Target target, Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
         PolicyView policy = queries.get(target.path(), PolicyView.class);
         if (!Confirmation.isConfirmed(fields)) {
-            PolicyPreview effects = preview(() -> queries.get(target.path().plus("deletion"), PolicyPreview.class));
-            String lost =
+            PolicyPreview effects = tryPreview(() -> queries.get(target.path().plus("deletion"), PolicyPreview.class));
+            String consequence =
                     "Its settings end" + (effects == null ? "" : " for " + Formats.count(effects.applied(), "queue"))
-                            + ": " + settings(policy) + ".";
-            question("Delete", target, lost, effects, frame).askUnlessConfirmed(fields);
+                            + ": " + formatDefinition(policy) + ".";
+            buildConfirmation("Delete", target, consequence, effects, frame).requireConfirmed(fields);
         }
         commands.apply(Mutation.delete(target.kind(), target.vhost(), target.name(), target.path()));
-        done(target, "is deleted", flash);
+        flashSuccess(target, "is deleted", flash);
         flash.addFlashAttribute(
-                "undo", new PolicyVersion(target.page(), target.vhost(), target.name(), Json.text(policy)));
+                "undo", new PolicyVersion(target.page(), target.vhost(), target.name(), Json.serialize(policy)));
     }
 
     /** Takes one click, unless it replaces a present version or loses something. */
@@ -67,39 +67,43 @@ final class PolicyDeleter {
         // The rights were checked for this virtual host, whichever the version names.
         version.put("vhost", target.vhost()).put("name", target.name());
         if (!Confirmation.isConfirmed(fields)) {
-            PolicyView present = queries.find(target.path(), PolicyView.class).orElse(null);
-            PolicyPreview effects =
-                    preview(() -> queries.ask(ControlPath.of(target.page(), "preview"), version, PolicyPreview.class));
-            if (present != null || (effects != null && PreviewPanel.isHarmful(effects))) {
-                String lost = present == null
+            PolicyView existing = queries.find(target.path(), PolicyView.class).orElse(null);
+            PolicyPreview effects = tryPreview(
+                    () -> queries.query(ControlPath.of(target.page(), "preview"), version, PolicyPreview.class));
+            if (existing != null || (effects != null && PreviewPanel.isHarmful(effects))) {
+                String consequence = existing == null
                         ? "The policy would apply again."
-                        : "The present version would be replaced: " + settings(present) + ".";
-                question("Restore", target, lost, effects, frame).askUnlessConfirmed(fields);
+                        : "The present version would be replaced: " + formatDefinition(existing) + ".";
+                buildConfirmation("Restore", target, consequence, effects, frame)
+                        .requireConfirmed(fields);
             }
         }
         commands.apply(Mutation.put(target.kind(), target.vhost(), target.name(), target.path(), version));
-        done(target, "is as it was before", flash);
+        flashSuccess(target, "is as it was before", flash);
     }
 
     /** Null if the node refuses the preview, which must not keep a faulty policy from being deleted. */
-    private static @Nullable PolicyPreview preview(Supplier<PolicyPreview> asking) {
+    private static @Nullable PolicyPreview tryPreview(Supplier<PolicyPreview> query) {
         try {
-            return asking.get();
-        } catch (BrokerRefusedException unknown) {
+            return query.get();
+        } catch (BrokerRefusedException e) {
             return null;
         }
     }
 
-    private static Confirmation question(
-            String verb, Target target, String first, @Nullable PolicyPreview effects, PageFrame frame) {
-        String title = verb + " " + target.words() + "?";
+    private static Confirmation buildConfirmation(
+            String verb, Target target, String firstConsequence, @Nullable PolicyPreview effects, PageFrame frame) {
+        String title = verb + " " + target.describe() + "?";
         String button = verb + " " + target.kind();
-        String back = "/" + target.page();
+        String cancelPath = "/" + target.page();
         if (effects == null) {
             return Confirmation.of(
-                    title, first + " The node cannot tell which mirrors would be dropped.", button, back);
+                    title,
+                    firstConsequence + " The node cannot tell which mirrors would be dropped.",
+                    button,
+                    cancelPath);
         }
-        List<String> consequences = new ArrayList<>(List.of(first));
+        List<String> consequences = new ArrayList<>(List.of(firstConsequence));
         consequences.add(
                 effects.mirrorsDropped() == 0
                         ? "No mirror would be dropped."
@@ -111,17 +115,17 @@ final class PolicyDeleter {
                 title,
                 consequences,
                 PreviewPanel.queues(effects, frame.cluster()),
-                button + PreviewPanel.costs(effects),
-                back);
+                button + PreviewPanel.buttonSuffix(effects),
+                cancelPath);
     }
 
-    private static String settings(PolicyView policy) {
+    private static String formatDefinition(PolicyView policy) {
         return policy.definition().entrySet().stream()
                 .map(entry -> entry.getKey() + " = " + entry.getValue())
                 .collect(Collectors.joining(", "));
     }
 
-    private static void done(Target target, String state, RedirectAttributes flash) {
+    private static void flashSuccess(Target target, String state, RedirectAttributes flash) {
         flash.addFlashAttribute("done", "Policy " + target.name() + " in " + target.vhost() + " " + state + ".");
         flash.addFlashAttribute("doneLink", Paths.history(target.kind(), target.vhost(), target.name()));
     }

@@ -37,7 +37,7 @@ public record PolicyForm(
     static final String PRIORITY_FIELD = "e-prio";
     static final String FIRST_VALUE_FIELD = "e-v1";
 
-    private static final int ROWS_MAX = 100;
+    private static final int MAX_ROWS = 100;
 
     public PolicyForm {
         String haMode = rows.stream()
@@ -46,21 +46,21 @@ public record PolicyForm(
                 .findFirst()
                 .orElse("");
         rows = rows.stream()
-                .map(row ->
-                        new DefinitionRow(row.key(), row.value(), KnownKeys.ofPolicy(row.key(), haMode), row.error()))
+                .map(row -> new DefinitionRow(
+                        row.key(), row.value(), KnownKeys.policyKeyType(row.key(), haMode), row.error()))
                 .toList();
         faults = List.copyOf(faults);
     }
 
     /** Guides fill in up to three lines, one after the other. */
     static PolicyForm empty(String vhost, String applyTo) {
-        return new PolicyForm(vhost, "", "", applyTo, "0", List.of(blank(), blank(), blank()), List.of());
+        return new PolicyForm(vhost, "", "", applyTo, "0", List.of(blankRow(), blankRow(), blankRow()), List.of());
     }
 
     static PolicyForm of(PolicyView policy) {
         List<DefinitionRow> rows = new ArrayList<>();
         policy.definition().forEach((key, value) -> rows.add(DefinitionRow.of(key, value)));
-        rows.add(blank());
+        rows.add(blankRow());
         return new PolicyForm(
                 policy.vhost(),
                 policy.name(),
@@ -74,7 +74,7 @@ public record PolicyForm(
     /** Reads the fields of a request: {@code key1}, {@code value1}, … */
     static PolicyForm of(Map<String, String> fields) {
         List<DefinitionRow> rows = new ArrayList<>();
-        for (int i = 1; i <= ROWS_MAX; i++) {
+        for (int i = 1; i <= MAX_ROWS; i++) {
             String key = fields.get("key" + i);
             if (key == null) {
                 break;
@@ -84,7 +84,7 @@ public record PolicyForm(
                 rows.add(row);
             }
         }
-        rows.add(blank());
+        rows.add(blankRow());
         return new PolicyForm(
                 fields.getOrDefault("in", "/"),
                 fields.getOrDefault("name", ""),
@@ -102,18 +102,18 @@ public record PolicyForm(
     PolicyForm add(String pairs) {
         Map<String, String> added = new LinkedHashMap<>();
         for (String pair : pairs.split(";", -1)) {
-            int equals = pair.indexOf('=');
-            if (equals > 0) {
+            int separatorIndex = pair.indexOf('=');
+            if (separatorIndex > 0) {
                 added.put(
-                        pair.substring(0, equals).strip(),
-                        pair.substring(equals + 1).strip());
+                        pair.substring(0, separatorIndex).strip(),
+                        pair.substring(separatorIndex + 1).strip());
             }
         }
-        boolean isSet = added.size() > 1 && added.containsKey(PolicyKeys.HA_MODE);
+        boolean isMirroringPreset = added.size() > 1 && added.containsKey(PolicyKeys.HA_MODE);
         List<DefinitionRow> result = new ArrayList<>();
         for (DefinitionRow row : rows) {
             boolean isReplaced = added.containsKey(row.key())
-                    || (isSet
+                    || (isMirroringPreset
                             && (row.key().equals(PolicyKeys.HA_PARAMS)
                                     || row.key().equals(PolicyKeys.HA_SYNC_MODE)));
             if (!row.isEmpty() && !isReplaced) {
@@ -121,53 +121,53 @@ public record PolicyForm(
             }
         }
         added.forEach((key, value) -> result.add(DefinitionRow.of(key, value)));
-        result.add(blank());
+        result.add(blankRow());
         return withRows(result);
     }
 
     /** Removes a row, counted from 1. */
     PolicyForm remove(int number) {
-        List<DefinitionRow> left = new ArrayList<>(rows);
-        if (number >= 1 && number <= left.size()) {
-            left.remove(number - 1);
+        List<DefinitionRow> remaining = new ArrayList<>(rows);
+        if (number >= 1 && number <= remaining.size()) {
+            remaining.remove(number - 1);
         }
-        if (left.isEmpty() || !left.get(left.size() - 1).isEmpty()) {
-            left.add(blank());
+        if (remaining.isEmpty() || !remaining.get(remaining.size() - 1).isEmpty()) {
+            remaining.add(blankRow());
         }
-        return withRows(left);
+        return withRows(remaining);
     }
 
     /** The form with all its errors. The checks are those of the API and the command line. */
-    PolicyForm checked(boolean isOperator) {
-        List<FieldError> found = new ArrayList<>();
+    PolicyForm validate(boolean isOperator) {
+        List<FieldError> errors = new ArrayList<>();
         if (name.isBlank()) {
-            found.add(new FieldError(NAME_FIELD, "Name: a policy needs a name."));
+            errors.add(new FieldError(NAME_FIELD, "Name: a policy needs a name."));
         }
         PolicyValidation.checkPolicyPattern(pattern)
-                .ifPresent(fault -> found.add(new FieldError(PATTERN_FIELD, ErrorMessages.inWords(fault))));
+                .ifPresent(error -> errors.add(new FieldError(PATTERN_FIELD, ErrorMessages.inWords(error))));
         if (!priority.matches("-?[0-9]{1,9}")) {
-            found.add(new FieldError(PRIORITY_FIELD, "Priority: must be a whole number."));
+            errors.add(new FieldError(PRIORITY_FIELD, "Priority: must be a whole number."));
         }
-        List<DefinitionRow> checkedRows = new ArrayList<>();
+        List<DefinitionRow> validatedRows = new ArrayList<>();
         Map<String, Object> definition = new LinkedHashMap<>();
         for (DefinitionRow row : rows) {
-            checkedRows.add(row.isEmpty() ? row : checkedRow(row, definition, found, checkedRows.size() + 1));
+            validatedRows.add(row.isEmpty() ? row : validateRow(row, definition, errors, validatedRows.size() + 1));
         }
-        if (found.stream().noneMatch(fault -> fault.field().startsWith("e-v"))) {
-            Optional<String> fault = isOperator
+        if (errors.stream().noneMatch(error -> error.field().startsWith("e-v"))) {
+            Optional<String> error = isOperator
                     ? PolicyValidation.checkOperatorDefinition(definition)
                     : PolicyValidation.checkDefinition(definition);
-            fault.ifPresent(sentence -> addDefinitionFault(sentence, checkedRows, found));
+            error.ifPresent(message -> addDefinitionError(message, validatedRows, errors));
         }
-        return new PolicyForm(vhost, name, pattern, applyTo, priority, checkedRows, found);
+        return new PolicyForm(vhost, name, pattern, applyTo, priority, validatedRows, errors);
     }
 
     /** The form with an error that only the cluster could find. */
-    PolicyForm refused(BrokerRefusedException refused) {
-        List<FieldError> all = new ArrayList<>(faults);
-        all.add(new FieldError(
-                FIRST_VALUE_FIELD, ErrorMessages.inWords(refused.error().reason())));
-        return new PolicyForm(vhost, name, pattern, applyTo, priority, rows, all);
+    PolicyForm withRefusal(BrokerRefusedException refusal) {
+        List<FieldError> errors = new ArrayList<>(faults);
+        errors.add(new FieldError(
+                FIRST_VALUE_FIELD, ErrorMessages.inWords(refusal.error().reason())));
+        return new PolicyForm(vhost, name, pattern, applyTo, priority, rows, errors);
     }
 
     public boolean isFaulty() {
@@ -177,7 +177,7 @@ public record PolicyForm(
     /** The error message for a field, or null. */
     public @Nullable String fault(String field) {
         return faults.stream()
-                .filter(fault -> fault.field().equals(field))
+                .filter(error -> error.field().equals(field))
                 .map(FieldError::sentence)
                 .findFirst()
                 .orElse(null);
@@ -206,9 +206,9 @@ public record PolicyForm(
         for (DefinitionRow row : rows) {
             if (!row.isEmpty()) {
                 try {
-                    definition.put(row.key(), row.parsed());
-                } catch (DefinitionRow.ValueTypeMismatchException faulty) {
-                    throw new IllegalStateException("a form with faults has no body", faulty);
+                    definition.put(row.key(), row.parseValue());
+                } catch (DefinitionRow.ValueTypeMismatchException e) {
+                    throw new IllegalStateException("a form with faults has no body", e);
                 }
             }
         }
@@ -220,49 +220,49 @@ public record PolicyForm(
         return body;
     }
 
-    private static DefinitionRow checkedRow(
-            DefinitionRow row, Map<String, Object> definition, List<FieldError> found, int number) {
-        String sentence = null;
+    private static DefinitionRow validateRow(
+            DefinitionRow row, Map<String, Object> definition, List<FieldError> errors, int number) {
+        String message = null;
         if (row.key().isBlank()) {
-            sentence = "Row " + number + ": a value without a key.";
+            message = "Row " + number + ": a value without a key.";
         } else if (definition.containsKey(row.key())) {
-            sentence = row.key() + ": given twice.";
+            message = row.key() + ": given twice.";
         } else {
             try {
-                definition.put(row.key(), row.parsed());
-            } catch (DefinitionRow.ValueTypeMismatchException wrong) {
-                sentence = wrong.getMessage();
+                definition.put(row.key(), row.parseValue());
+            } catch (DefinitionRow.ValueTypeMismatchException e) {
+                message = e.getMessage();
             }
         }
-        if (sentence == null) {
+        if (message == null) {
             return row;
         }
-        found.add(new FieldError("e-v" + number, sentence));
-        return row.withError(sentence);
+        errors.add(new FieldError("e-v" + number, message));
+        return row.withError(message);
     }
 
     /** Finds the row that an error message of the validation belongs to, by the key or value that it names. */
-    private static void addDefinitionFault(String sentence, List<DefinitionRow> rows, List<FieldError> found) {
-        int best = 0;
-        for (int i = 0; i < rows.size() && best == 0; i++) {
+    private static void addDefinitionError(String message, List<DefinitionRow> rows, List<FieldError> errors) {
+        int matchingRow = 0;
+        for (int i = 0; i < rows.size() && matchingRow == 0; i++) {
             DefinitionRow row = rows.get(i);
-            best = !row.isEmpty() && sentence.contains(row.key()) ? i + 1 : best;
+            matchingRow = !row.isEmpty() && message.contains(row.key()) ? i + 1 : matchingRow;
         }
-        for (int i = 0; i < rows.size() && best == 0; i++) {
+        for (int i = 0; i < rows.size() && matchingRow == 0; i++) {
             DefinitionRow row = rows.get(i);
-            best = !row.isEmpty() && sentence.contains(row.value()) ? i + 1 : best;
+            matchingRow = !row.isEmpty() && message.contains(row.value()) ? i + 1 : matchingRow;
         }
-        int number = Math.max(best, 1);
-        String words = ErrorMessages.inWords(sentence);
-        rows.set(number - 1, rows.get(number - 1).withError(words));
-        found.add(new FieldError("e-v" + number, words));
+        int number = Math.max(matchingRow, 1);
+        String displayMessage = ErrorMessages.inWords(message);
+        rows.set(number - 1, rows.get(number - 1).withError(displayMessage));
+        errors.add(new FieldError("e-v" + number, displayMessage));
     }
 
-    private PolicyForm withRows(List<DefinitionRow> changed) {
-        return new PolicyForm(vhost, name, pattern, applyTo, priority, changed, List.of());
+    private PolicyForm withRows(List<DefinitionRow> newRows) {
+        return new PolicyForm(vhost, name, pattern, applyTo, priority, newRows, List.of());
     }
 
-    private static DefinitionRow blank() {
+    private static DefinitionRow blankRow() {
         return DefinitionRow.of("", "", DefinitionRow.Type.STRING);
     }
 }

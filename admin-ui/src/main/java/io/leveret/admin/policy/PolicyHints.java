@@ -28,7 +28,7 @@ final class PolicyHints {
                     new Hint("Reject when full", PolicyKeys.OVERFLOW + "=reject-publish"),
                     new Hint("Lazy", PolicyKeys.QUEUE_MODE + "=lazy")));
 
-    private static final List<Group> ALL = List.of(
+    private static final List<Group> POLICY_GROUPS = List.of(
             new Group(
                     "One click",
                     List.of(
@@ -51,15 +51,15 @@ final class PolicyHints {
             QUEUES,
             new Group("Exchanges", List.of(key("Alternate exchange", PolicyKeys.ALTERNATE_EXCHANGE))));
 
-    private static final List<Group> OPERATOR = List.of(new Group(
+    private static final List<Group> OPERATOR_GROUPS = List.of(new Group(
             "Queues",
-            ALL.stream()
+            POLICY_GROUPS.stream()
                     .flatMap(group -> group.hints().stream())
                     .filter(hint -> PolicyKeys.OPERATOR.contains(hint.adds().replace("=", "")))
                     .toList()));
 
     static List<Group> groups(boolean isOperator) {
-        return isOperator ? OPERATOR : ALL;
+        return isOperator ? OPERATOR_GROUPS : POLICY_GROUPS;
     }
 
     /** All keys that a button adds, for the list of suggestions. */

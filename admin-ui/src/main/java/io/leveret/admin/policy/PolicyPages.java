@@ -33,7 +33,7 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 /** Admin &gt; Policies and Admin &gt; Operator policies. Operator policies have fewer keys. */
 @Page
 class PolicyPages {
-    private static final String KINDS = "{path:policies|operator-policies}";
+    private static final String PATH_PATTERN = "{path:policies|operator-policies}";
     private static final String POLICIES = "policies";
     private static final String VIEW = "policy/list";
 
@@ -45,7 +45,7 @@ class PolicyPages {
                                     .thenComparing(Comparator.comparing(PolicyRow::name)
                                             .reversed()),
                     "matched",
-                            Comparator.comparing((PolicyRow row) -> matched(row))
+                            Comparator.comparing((PolicyRow row) -> matchedCount(row))
                                     .thenComparing(PolicyRow::name)),
             "name",
             (row, text, parameters) -> text.test(row.name())
@@ -64,7 +64,7 @@ class PolicyPages {
         this.deletion = new PolicyDeleter(queries, commands);
     }
 
-    @GetMapping("/" + KINDS)
+    @GetMapping("/" + PATH_PATTERN)
     String list(
             @PathVariable String path,
             @RequestParam(defaultValue = "") String in,
@@ -75,14 +75,14 @@ class PolicyPages {
         PolicyForm form = PolicyForm.empty(
                 frame.vhost().isEmpty() ? "/" : frame.vhost(), path.equals(POLICIES) ? "all" : "queues");
         if (!edit.isEmpty()) {
-            NoAccessException.unlessVisible(frame.user(), in);
+            NoAccessException.requireVhostAccess(frame.user(), in);
             form = PolicyForm.of(queries.get(ControlPath.of(path, in, edit), PolicyView.class));
         }
         return page(new EditorState(path, form, preview(path, form, frame)), frame, request, model);
     }
 
-    @PostMapping("/" + KINDS)
-    String change(
+    @PostMapping("/" + PATH_PATTERN)
+    String submit(
             @PathVariable String path,
             @ModelAttribute("frame") PageFrame frame,
             HttpServletRequest request,
@@ -91,7 +91,7 @@ class PolicyPages {
         Map<String, String> fields = new LinkedHashMap<>();
         request.getParameterMap().forEach((name, values) -> fields.put(name, values[0]));
         PolicyForm form = PolicyForm.of(fields);
-        unlessAllowed(path, frame.user(), form.vhost());
+        requireAccess(path, frame.user(), form.vhost());
         if (fields.containsKey("delete")) {
             deletion.delete(target(path, form, fields.getOrDefault("delete", "")), fields, frame, flash);
             return "redirect:/" + path;
@@ -105,25 +105,25 @@ class PolicyPages {
         } else if (fields.getOrDefault("remove", "").matches("[0-9]{1,9}")) {
             form = form.remove(Integer.parseInt(fields.getOrDefault("remove", "")));
         }
-        String wanted = fields.getOrDefault("do", "");
-        if (!wanted.equals("save") && !wanted.equals("confirm")) {
+        String action = fields.getOrDefault("do", "");
+        if (!action.equals("save") && !action.equals("confirm")) {
             model.addAttribute("focus", form.nextField());
             return page(new EditorState(path, form, preview(path, form, frame)), frame, request, model);
         }
-        String agreed = wanted.equals("confirm") ? fields.getOrDefault("agreed", "") : "";
-        return save(path, form, agreed, frame, request, model, flash);
+        String confirmation = action.equals("confirm") ? fields.getOrDefault("agreed", "") : "";
+        return save(path, form, confirmation, frame, request, model, flash);
     }
 
     @SuppressWarnings("ParameterNumber") // Spring passes the parts of a request as parameters
     private String save(
             String path,
-            PolicyForm given,
-            String agreed,
+            PolicyForm submitted,
+            String confirmation,
             PageFrame frame,
             HttpServletRequest request,
             Model model,
             RedirectAttributes flash) {
-        PolicyForm form = given.checked(!path.equals(POLICIES));
+        PolicyForm form = submitted.validate(!path.equals(POLICIES));
         if (form.isFaulty()) {
             return page(
                     new EditorState(path, form, PreviewPanel.note("Correct the form to see a preview.")),
@@ -134,27 +134,27 @@ class PolicyPages {
         PolicyPreview effects = null;
         PreviewPanel preview;
         try {
-            effects = effects(path, form);
+            effects = fetchPreview(path, form);
             preview = PreviewPanel.of(effects, form.name(), frame.cluster());
-        } catch (BrokerRefusedException refused) {
-            preview = PreviewPanel.refused(refused);
+        } catch (BrokerRefusedException e) {
+            preview = PreviewPanel.forRefusal(e);
             // The node would refuse the policy itself for the same reason.
-            if (refused.status() == 400) {
-                return page(new EditorState(path, form.refused(refused), preview), frame, request, model);
+            if (e.status() == 400) {
+                return page(new EditorState(path, form.withRefusal(e), preview), frame, request, model);
             }
         }
-        PolicyConfirmation needed = PolicyConfirmation.of(form, effects);
-        if (preview.isFelt() && !needed.isGivenBy(agreed)) {
+        PolicyConfirmation requiredConfirmation = PolicyConfirmation.of(form, effects);
+        if (preview.needsConfirmation() && !requiredConfirmation.isCoveredBy(confirmation)) {
             model.addAttribute("confirm", preview.confirmation());
-            model.addAttribute("agreed", needed.text());
-            model.addAttribute("isAskedAgain", !agreed.isEmpty());
+            model.addAttribute("agreed", requiredConfirmation.encode());
+            model.addAttribute("isAskedAgain", !confirmation.isEmpty());
             return page(new EditorState(path, form, preview), frame, request, model);
         }
         try {
             ControlPath target = ControlPath.of(path, form.vhost(), form.name());
             commands.apply(Mutation.put(kind(path), form.vhost(), form.name(), target, form.body()));
-        } catch (BrokerRefusedException refused) {
-            return page(new EditorState(path, form.refused(refused), preview), frame, request, model);
+        } catch (BrokerRefusedException e) {
+            return page(new EditorState(path, form.withRefusal(e), preview), frame, request, model);
         }
         String shortfalls = effects == null ? "" : String.join(" ", PreviewPanel.shortfalls(effects));
         flash.addFlashAttribute(
@@ -166,25 +166,25 @@ class PolicyPages {
     /** The form and the preview beside the list. */
     private record EditorState(String path, PolicyForm form, PreviewPanel preview) {}
 
-    private String page(EditorState shown, PageFrame frame, HttpServletRequest request, Model model) {
-        boolean isOperator = !shown.path().equals(POLICIES);
+    private String page(EditorState editor, PageFrame frame, HttpServletRequest request, Model model) {
+        boolean isOperator = !editor.path().equals(POLICIES);
         List<PolicyUsage> usage =
                 isOperator ? List.of() : queries.list(ControlPath.of(POLICIES, "usage"), PolicyUsage.class);
-        List<PolicyRow> rows = queries.list(ControlPath.of(shown.path()), PolicyView.class).stream()
+        List<PolicyRow> rows = queries.list(ControlPath.of(editor.path()), PolicyView.class).stream()
                 .filter(policy -> frame.shows(policy.vhost()))
-                .map(policy -> new PolicyRow(policy, usageOf(policy, usage), shown.path()))
+                .map(policy -> new PolicyRow(policy, usageOf(policy, usage), editor.path()))
                 .toList();
-        model.addAttribute("path", shown.path());
+        model.addAttribute("path", editor.path());
         model.addAttribute("isOperator", isOperator);
-        model.addAttribute("pendingSync", PendingSync.of(frame.judged(queueList.groups())));
+        model.addAttribute("pendingSync", PendingSync.of(frame.assessSafety(queueList.groups())));
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
-        model.addAttribute("form", shown.form());
+        model.addAttribute("form", editor.form());
         model.addAttribute(
                 "exists",
                 rows.stream()
-                        .anyMatch(row -> row.name().equals(shown.form().name())
-                                && row.policy().vhost().equals(shown.form().vhost())));
-        model.addAttribute("preview", shown.preview());
+                        .anyMatch(row -> row.name().equals(editor.form().name())
+                                && row.policy().vhost().equals(editor.form().vhost())));
+        model.addAttribute("preview", editor.preview());
         model.addAttribute("groups", PolicyHints.groups(isOperator));
         model.addAttribute("keys", PolicyHints.keys(isOperator));
         model.addAttribute("mayChange", frame.user().has(isOperator ? Tag.ADMINISTRATOR : Tag.POLICYMAKER));
@@ -195,42 +195,43 @@ class PolicyPages {
         if (form.isUntouched()) {
             return PreviewPanel.note("Fill in the form to see a preview.");
         }
-        PolicyForm checked = form.checked(!path.equals(POLICIES));
-        if (checked.isFaulty()) {
+        PolicyForm validated = form.validate(!path.equals(POLICIES));
+        if (validated.isFaulty()) {
             return PreviewPanel.note(
-                    "Not complete yet: " + checked.faults().get(0).sentence());
+                    "Not complete yet: " + validated.faults().get(0).sentence());
         }
         try {
-            return PreviewPanel.of(effects(path, form), form.name(), frame.cluster());
-        } catch (BrokerRefusedException refused) {
-            return PreviewPanel.refused(refused);
+            return PreviewPanel.of(fetchPreview(path, form), form.name(), frame.cluster());
+        } catch (BrokerRefusedException e) {
+            return PreviewPanel.forRefusal(e);
         }
     }
 
-    private PolicyPreview effects(String path, PolicyForm form) {
-        Map<String, Object> question = new LinkedHashMap<>(form.body());
-        question.put("vhost", form.vhost());
-        question.put("name", form.name());
-        return queries.ask(ControlPath.of(path, "preview"), question, PolicyPreview.class);
+    private PolicyPreview fetchPreview(String path, PolicyForm form) {
+        Map<String, Object> previewRequest = new LinkedHashMap<>(form.body());
+        previewRequest.put("vhost", form.vhost());
+        previewRequest.put("name", form.name());
+        return queries.query(ControlPath.of(path, "preview"), previewRequest, PolicyPreview.class);
     }
 
     private static @Nullable PolicyUsage usageOf(PolicyView policy, List<PolicyUsage> usage) {
         return usage.stream()
-                .filter(one -> one.vhost().equals(policy.vhost()) && one.name().equals(policy.name()))
+                .filter(candidate -> candidate.vhost().equals(policy.vhost())
+                        && candidate.name().equals(policy.name()))
                 .findFirst()
                 .orElse(null);
     }
 
-    private static int matched(PolicyRow row) {
+    private static int matchedCount(PolicyRow row) {
         PolicyUsage usage = row.usage();
         return usage == null ? 0 : usage.matched();
     }
 
-    private static void unlessAllowed(String path, SignedInUser user, String vhost) {
+    private static void requireAccess(String path, SignedInUser user, String vhost) {
         if (path.equals(POLICIES)) {
-            NoAccessException.unlessPolicies(user, vhost);
+            NoAccessException.requirePolicyAccess(user, vhost);
         } else {
-            NoAccessException.unless(user, Tag.ADMINISTRATOR);
+            NoAccessException.requireTag(user, Tag.ADMINISTRATOR);
         }
     }
 

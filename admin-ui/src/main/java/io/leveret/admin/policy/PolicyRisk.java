@@ -9,9 +9,9 @@ import java.util.stream.Stream;
  * One kind of harm that a change of policies would do, besides moving and dropping copies.
  *
  * @param sentence what happens, for the preview
- * @param cost the same in short, for the button that confirms it
+ * @param shortDescription the same in short, for the button that confirms it
  */
-record PolicyRisk(int count, String sentence, String cost) {
+record PolicyRisk(int count, String sentence, String shortDescription) {
 
     /** Every kind, always in the same order. */
     static List<PolicyRisk> all(PolicyPreview preview) {
@@ -41,12 +41,12 @@ record PolicyRisk(int count, String sentence, String cost) {
     }
 
     /** The kinds that concern a queue or an exchange. */
-    static Stream<PolicyRisk> done(PolicyPreview preview) {
-        return all(preview).stream().filter(harm -> harm.count > 0);
+    static Stream<PolicyRisk> applicable(PolicyPreview preview) {
+        return all(preview).stream().filter(risk -> risk.count > 0);
     }
 
-    private static PolicyRisk of(int count, String object, String predicate, String verb) {
-        String objects = Formats.count(count, object);
-        return new PolicyRisk(count, objects + " " + predicate, verb + " " + objects);
+    private static PolicyRisk of(int count, String noun, String consequence, String verb) {
+        String objects = Formats.count(count, noun);
+        return new PolicyRisk(count, objects + " " + consequence, verb + " " + objects);
     }
 }

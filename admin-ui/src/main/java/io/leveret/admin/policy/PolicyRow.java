@@ -51,7 +51,7 @@ public record PolicyRow(PolicyView policy, @Nullable PolicyUsage usage, String p
     public List<String> ties() {
         return usage == null
                 ? List.of()
-                : usage.ties().stream().map(this::sentence).toList();
+                : usage.ties().stream().map(this::describeTie).toList();
     }
 
     public String editLink() {
@@ -62,14 +62,14 @@ public record PolicyRow(PolicyView policy, @Nullable PolicyUsage usage, String p
         return Paths.history(path.equals("policies") ? "policy" : "operator policy", policy.vhost(), policy.name());
     }
 
-    private String sentence(PolicyTie tie) {
-        String start = "with " + tie.with() + " on " + Formats.count(tie.queues(), "queue") + "; " + tie.applies()
+    private String describeTie(PolicyTie tie) {
+        String description = "with " + tie.with() + " on " + Formats.count(tie.queues(), "queue") + "; " + tie.applies()
                 + " applies, its name sorts first";
-        return tie.applies().equals(policy.name()) ? start : start + ". Give one of them another priority.";
+        return tie.applies().equals(policy.name()) ? description : description + ". Give one of them another priority.";
     }
 
     private static Entry entry(Map.Entry<String, Object> entry) {
         Object value = entry.getValue();
-        return new Entry(entry.getKey(), value instanceof String text ? text : Json.text(value));
+        return new Entry(entry.getKey(), value instanceof String text ? text : Json.serialize(value));
     }
 }

@@ -19,18 +19,18 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
     /** A figure and what it counts. */
     public record Line(String figure, String text) {}
 
-    private static final int QUEUES_SHOWN = 20;
+    private static final int MAX_LISTED_QUEUES = 20;
 
     /** Copying so little takes seconds and loses nothing, so a first mirroring policy takes one click, as guides say. */
-    private static final long UNASKED_BYTES_MAX = 100_000_000;
+    private static final long CONFIRMATION_THRESHOLD_BYTES = 100_000_000;
 
     static PreviewPanel note(String note) {
         return new PreviewPanel(List.of(), List.of(), List.of(), note, "");
     }
 
     /** The node gave no preview, so saving may do any harm. */
-    static PreviewPanel refused(BrokerRefusedException refused) {
-        String note = "No preview: " + ErrorMessages.inWords(refused.error().reason());
+    static PreviewPanel forRefusal(BrokerRefusedException refusal) {
+        String note = "No preview: " + ErrorMessages.inWords(refusal.error().reason());
         return new PreviewPanel(List.of(), List.of(), List.of(), note, "Save without a preview");
     }
 
@@ -47,14 +47,14 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
         if (preview.bytesToCopy() > 0) {
             lines.add(new Line(Formats.bytes(preview.bytesToCopy()), "to copy"));
         }
-        String when = preview.mirrorsAdded() > 0 ? ", after the new ones are in sync" : "";
-        addCount(lines, preview.mirrorsDropped(), "mirror is dropped" + when, "mirrors are dropped" + when);
+        String suffix = preview.mirrorsAdded() > 0 ? ", after the new ones are in sync" : "";
+        addCount(lines, preview.mirrorsDropped(), "mirror is dropped" + suffix, "mirrors are dropped" + suffix);
         return new PreviewPanel(lines, pills(preview, name), queues(preview, cluster), "", confirmation(preview));
     }
 
-    private static void addCount(List<Line> lines, int count, String one, String several) {
+    private static void addCount(List<Line> lines, int count, String singular, String plural) {
         if (count > 0) {
-            lines.add(new Line(Formats.number(count), count == 1 ? one : several));
+            lines.add(new Line(Formats.number(count), count == 1 ? singular : plural));
         }
     }
 
@@ -78,7 +78,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
     }
 
     /** Whether saving moves leaders, copies much or does harm, so that the page asks for a confirmation. */
-    boolean isFelt() {
+    boolean needsConfirmation() {
         return !confirmation.isEmpty();
     }
 
@@ -105,23 +105,23 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
         if (preview.lessSafe() > 0) {
             losses.add(Formats.count(preview.lessSafe(), "queue") + " would have fewer in-sync replicas");
         }
-        PolicyRisk.done(preview).map(PolicyRisk::sentence).forEach(losses::add);
+        PolicyRisk.applicable(preview).map(PolicyRisk::sentence).forEach(losses::add);
         return losses;
     }
 
     static List<String> queues(PolicyPreview preview, ClusterState cluster) {
         List<String> queues = new ArrayList<>();
         preview.queues().stream()
-                .limit(QUEUES_SHOWN)
-                .forEach(change -> queues.add(change.name() + ": " + nodes(change.before(), cluster) + " → "
-                        + nodes(change.after(), cluster)));
-        if (preview.queues().size() > QUEUES_SHOWN) {
+                .limit(MAX_LISTED_QUEUES)
+                .forEach(change -> queues.add(change.name() + ": " + formatNodes(change.before(), cluster) + " → "
+                        + formatNodes(change.after(), cluster)));
+        if (preview.queues().size() > MAX_LISTED_QUEUES) {
             queues.add("… and more");
         }
         return queues;
     }
 
-    private static String nodes(List<String> nodes, ClusterState cluster) {
+    private static String formatNodes(List<String> nodes, ClusterState cluster) {
         return nodes.isEmpty()
                 ? "nowhere"
                 : String.join(" + ", nodes.stream().map(cluster::shortName).toList());
@@ -135,11 +135,13 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
     }
 
     private static String confirmation(PolicyPreview preview) {
-        return isHarmful(preview) || preview.bytesToCopy() > UNASKED_BYTES_MAX ? "Save" + costs(preview) : "";
+        return isHarmful(preview) || preview.bytesToCopy() > CONFIRMATION_THRESHOLD_BYTES
+                ? "Save" + buttonSuffix(preview)
+                : "";
     }
 
     /** The end of a button's text: ", move 1 leader, drop 2 mirrors". */
-    static String costs(PolicyPreview preview) {
+    static String buttonSuffix(PolicyPreview preview) {
         List<String> parts = new ArrayList<>();
         if (preview.leadersMoved() > 0) {
             parts.add("move " + Formats.count(preview.leadersMoved(), "leader"));
@@ -150,7 +152,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
         if (preview.mirrorsDropped() > 0) {
             parts.add("drop " + Formats.count(preview.mirrorsDropped(), "mirror"));
         }
-        PolicyRisk.done(preview).map(PolicyRisk::cost).forEach(parts::add);
+        PolicyRisk.applicable(preview).map(PolicyRisk::shortDescription).forEach(parts::add);
         return parts.isEmpty() ? "" : ", " + String.join(", ", parts);
     }
 }

@@ -10,9 +10,9 @@ import tools.jackson.databind.JsonNode;
 /** A fetched message, as the page shows it. */
 public record FetchedRow(String head, String properties, String payload) implements Serializable {
     /** The node cuts a longer payload, because the session holds the messages until the page shows them. */
-    static final int PAYLOAD_BYTES_MAX = 50_000;
+    static final int MAX_PAYLOAD_BYTES = 50_000;
 
-    static List<FetchedRow> all(String json) {
+    static List<FetchedRow> parseAll(String json) {
         List<FetchedRow> rows = new ArrayList<>();
         for (JsonNode message : Json.parse(json)) {
             rows.add(of(message));
@@ -29,7 +29,7 @@ public record FetchedRow(String head, String properties, String payload) impleme
                 + message.path("routing_key").asString("")
                 + (message.path("redelivered").asBoolean(false) ? ", redelivered" : "") + ", "
                 + Formats.bytes(bytes)
-                + (bytes > PAYLOAD_BYTES_MAX ? ", cut after the first " + Formats.bytes(PAYLOAD_BYTES_MAX) : "")
+                + (bytes > MAX_PAYLOAD_BYTES ? ", cut after the first " + Formats.bytes(MAX_PAYLOAD_BYTES) : "")
                 + (encoding.equals("base64") ? ", shown as base64" : "");
         JsonNode properties = message.path("properties");
         return new FetchedRow(

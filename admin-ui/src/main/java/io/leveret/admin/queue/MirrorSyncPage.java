@@ -31,31 +31,31 @@ class MirrorSyncPage {
             @RequestParam(defaultValue = "") String policy,
             @RequestParam(defaultValue = "") String from,
             RedirectAttributes flash) {
-        Mutation mutation = Mutation.act(
+        Mutation mutation = Mutation.action(
                 "synchronise",
                 new Mutation.Subject("queues", "", "all waiting", null),
                 "POST",
                 ControlPath.of("mirror-sync"),
                 new SyncRequest(vhost.isEmpty() ? null : vhost, policy.isEmpty() ? null : policy));
         try {
-            tell(Json.view(Json.parse(commands.apply(mutation).body()), SyncRequest.Result.class), flash);
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+            flashResult(Json.fromTree(Json.parse(commands.apply(mutation).body()), SyncRequest.Result.class), flash);
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute("refused", e.error().reason());
         }
         return from.equals("policies") ? "redirect:/policies" : "redirect:/";
     }
 
-    private static void tell(SyncRequest.Result result, RedirectAttributes flash) {
-        String started = "Synchronisation has started for " + Formats.count(result.started(), "queue");
+    private static void flashResult(SyncRequest.Result result, RedirectAttributes flash) {
+        String message = "Synchronisation has started for " + Formats.count(result.started(), "queue");
         if (result.notStarted() > 0) {
             flash.addFlashAttribute(
                     "unfinished",
-                    started + ", but not for " + Formats.number(result.notStarted())
+                    message + ", but not for " + Formats.number(result.notStarted())
                             + " whose leader did not respond or runs an earlier release. Try again, or synchronise"
                             + " each on its own page.");
         } else {
             flash.addFlashAttribute(
-                    "done", result.started() == 0 ? "No mirror is waiting for synchronisation." : started + ".");
+                    "done", result.started() == 0 ? "No mirror is waiting for synchronisation." : message + ".");
         }
     }
 }

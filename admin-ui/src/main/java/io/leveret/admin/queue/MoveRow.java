@@ -46,7 +46,7 @@ public record MoveRow(String vhost, MoveView move) {
     public String sentence() {
         String reason = move.reason();
         String moved = Formats.number(move.moved()) + " of " + Formats.count(move.total(), "message") + " moved."
-                + (reason == null ? "" : " " + FormAction.sentence(reason));
+                + (reason == null ? "" : " " + FormAction.toSentence(reason));
         if (!move.hasEnded() || handled() >= move.total()) {
             return moved;
         }
@@ -58,14 +58,14 @@ public record MoveRow(String vhost, MoveView move) {
 
     public List<Destination> destinations() {
         return move.destinations().entrySet().stream()
-                .map(each -> new Destination(
-                        each.getKey(), Paths.queue(vhost, each.getKey()), Formats.number(each.getValue())))
+                .map(entry -> new Destination(
+                        entry.getKey(), Paths.queue(vhost, entry.getKey()), Formats.number(entry.getValue())))
                 .toList();
     }
 
     public List<String> kept() {
         return move.kept().entrySet().stream()
-                .map(each -> Formats.number(each.getValue()) + " left here, because " + each.getKey())
+                .map(entry -> Formats.number(entry.getValue()) + " left here, because " + entry.getKey())
                 .toList();
     }
 }

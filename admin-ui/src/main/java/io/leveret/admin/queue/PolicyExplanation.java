@@ -36,22 +36,22 @@ final class PolicyExplanation {
                 .forEach(argument -> keys.add(argument.substring(ARGUMENT_PREFIX.length())));
         List<Row> rows = new ArrayList<>();
         for (String key : keys) {
-            Object byPolicy = effective.get(key);
-            Object byArgument = queue.arguments().get(ARGUMENT_PREFIX + key);
+            Object policyValue = effective.get(key);
+            Object argumentValue = queue.arguments().get(ARGUMENT_PREFIX + key);
             rows.add(
                     PolicyPrecedence.isArgumentUsed(key, queue.arguments(), effective)
-                            ? fromArgument(key, byArgument, byPolicy)
-                            : fromPolicy(key, byArgument, byPolicy, policy, operator));
+                            ? fromArgument(key, argumentValue, policyValue)
+                            : fromPolicy(key, argumentValue, policyValue, policy, operator));
         }
         return rows;
     }
 
     private static Row fromArgument(String key, @Nullable Object argument, @Nullable Object policy) {
-        String why = "";
+        String reason = "";
         if (policy != null) {
-            why = "the policy asks for " + text(policy) + inWords(PolicyPrecedence.ofArgument(key));
+            reason = "the policy asks for " + formatValue(policy) + describe(PolicyPrecedence.ofArgument(key));
         }
-        return new Row(key, text(argument), "queue argument " + ARGUMENT_PREFIX + key, "", why);
+        return new Row(key, formatValue(argument), "queue argument " + ARGUMENT_PREFIX + key, "", reason);
     }
 
     private static Row fromPolicy(
@@ -60,37 +60,41 @@ final class PolicyExplanation {
             @Nullable Object value,
             @Nullable PolicyView policy,
             @Nullable PolicyView operator) {
-        Object byOperator = operator == null ? null : operator.definition().get(key);
-        Object byPolicy = policy == null ? null : policy.definition().get(key);
-        String why = argument == null
+        Object operatorValue = operator == null ? null : operator.definition().get(key);
+        Object policyValue = policy == null ? null : policy.definition().get(key);
+        String reason = argument == null
                 ? ""
-                : "the queue's argument asks for " + text(argument) + inWords(PolicyPrecedence.ofArgument(key));
-        if (operator != null && byOperator != null && Json.text(byOperator).equals(Json.text(value))) {
-            if (byPolicy != null && !Json.text(byPolicy).equals(Json.text(value))) {
-                why = "the policy asks for " + text(byPolicy) + inWords(PolicyPrecedence.ofOperatorPolicy(key));
+                : "the queue's argument asks for " + formatValue(argument) + describe(PolicyPrecedence.ofArgument(key));
+        if (operator != null
+                && operatorValue != null
+                && Json.serialize(operatorValue).equals(Json.serialize(value))) {
+            if (policyValue != null && !Json.serialize(policyValue).equals(Json.serialize(value))) {
+                reason = "the policy asks for " + formatValue(policyValue)
+                        + describe(PolicyPrecedence.ofOperatorPolicy(key));
             }
             return new Row(
                     key,
-                    text(value),
+                    formatValue(value),
                     "operator policy " + operator.name(),
                     Paths.editPolicy("operator-policies", operator.vhost(), operator.name()),
-                    why);
+                    reason);
         }
         if (policy == null) {
-            return new Row(key, text(value), "policy", "", why);
+            return new Row(key, formatValue(value), "policy", "", reason);
         }
-        if (byOperator != null) {
-            why = "the operator policy allows " + text(byOperator) + inWords(PolicyPrecedence.ofOperatorPolicy(key));
+        if (operatorValue != null) {
+            reason = "the operator policy allows " + formatValue(operatorValue)
+                    + describe(PolicyPrecedence.ofOperatorPolicy(key));
         }
         return new Row(
                 key,
-                text(value),
+                formatValue(value),
                 "policy " + policy.name(),
                 Paths.editPolicy("policies", policy.vhost(), policy.name()),
-                why);
+                reason);
     }
 
-    private static String inWords(PolicyPrecedence.Rule rule) {
+    private static String describe(PolicyPrecedence.Rule rule) {
         return switch (rule) {
             case LOWER -> "; the smaller applies";
             case MORE_REPLICAS -> "; the one with more replicas applies";
@@ -99,7 +103,7 @@ final class PolicyExplanation {
         };
     }
 
-    private static String text(@Nullable Object value) {
-        return value instanceof String text ? text : Json.text(value);
+    private static String formatValue(@Nullable Object value) {
+        return value instanceof String text ? text : Json.serialize(value);
     }
 }

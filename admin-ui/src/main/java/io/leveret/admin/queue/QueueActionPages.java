@@ -48,15 +48,15 @@ class QueueActionPages {
             @RequestParam(defaultValue = "") String started,
             @ModelAttribute("frame") PageFrame frame,
             Model model) {
-        ControlPath path = open(in, name, frame, model);
-        QueueFigures figures = queries.get(path, QueueView.class).figures();
+        ControlPath path = preparePage(in, name, frame, model);
+        QueueFigures stats = queries.get(path, QueueView.class).figures();
         List<MoveView> moves = queries.list(path.plus("moves"), MoveView.class);
-        model.addAttribute("ready", Formats.number(figures == null ? null : figures.ready()));
+        model.addAttribute("ready", Formats.number(stats == null ? null : stats.ready()));
         model.addAttribute(
-                "moves", moves.stream().map(each -> new MoveRow(in, each)).toList());
+                "moves", moves.stream().map(move -> new MoveRow(in, move)).toList());
         model.addAttribute(
                 "vanished",
-                !started.isEmpty() && moves.stream().noneMatch(each -> each.id().equals(started)));
+                !started.isEmpty() && moves.stream().noneMatch(move -> move.id().equals(started)));
         return "queue/moves";
     }
 
@@ -67,8 +67,8 @@ class QueueActionPages {
             @RequestParam Map<String, String> fields,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
-        NoAccessException.unlessVisible(frame.user(), in);
-        String back = "redirect:" + Paths.moves(in, name);
+        NoAccessException.requireVhostAccess(frame.user(), in);
+        String redirect = "redirect:" + Paths.moves(in, name);
         String action = fields.getOrDefault("do", "");
         String destination = fields.getOrDefault("destination", "");
         String count = fields.getOrDefault("count", "").strip();
@@ -80,21 +80,22 @@ class QueueActionPages {
                     destination.isEmpty() ? null : destination,
                     count.isEmpty() ? null : Integer.valueOf(count));
             try {
-                String answer =
+                String responseBody =
                         commands.apply(QueueMutations.move(in, name, request)).body();
-                return back + "&started="
-                        + PercentEncoding.encode(Json.parse(answer).path("id").asString(""));
-            } catch (BrokerRefusedException refused) {
-                refusal = refused.status() == 401
+                return redirect + "&started="
+                        + PercentEncoding.encode(
+                                Json.parse(responseBody).path("id").asString(""));
+            } catch (BrokerRefusedException e) {
+                refusal = e.status() == 401
                         ? "This requires read permission on the queue and write permission on amq.default."
-                        : FormAction.sentence(refused.error().reason());
+                        : FormAction.toSentence(e.error().reason());
             }
         }
         flash.addFlashAttribute("refused", refusal)
                 .addFlashAttribute("tried", action)
                 .addFlashAttribute("destination", destination)
                 .addFlashAttribute("count", count);
-        return back;
+        return redirect;
     }
 
     @PostMapping("/queue/moves/cancel")
@@ -103,7 +104,7 @@ class QueueActionPages {
             @RequestParam String name,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
-        NoAccessException.unlessVisible(frame.user(), in);
+        NoAccessException.requireVhostAccess(frame.user(), in);
         FormAction.run(flash, () -> {
             commands.apply(QueueMutations.cancelMove(in, name));
             return "The move is cancelled. Messages that have moved do not come back.";
@@ -115,8 +116,8 @@ class QueueActionPages {
     String tail(
             @RequestParam String in, @RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         List<TailRow> rows = new ArrayList<>();
-        queries.list(open(in, name, frame, model).plus("tail"), TailedMessage.class)
-                .forEach(each -> rows.add(0, new TailRow(each)));
+        queries.list(preparePage(in, name, frame, model).plus("tail"), TailedMessage.class)
+                .forEach(message -> rows.add(0, new TailRow(message)));
         model.addAttribute("rows", rows);
         return "queue/tail";
     }
@@ -132,8 +133,8 @@ class QueueActionPages {
         return "redirect:" + Paths.queue(in, name);
     }
 
-    private static ControlPath open(String in, String name, PageFrame frame, Model model) {
-        NoAccessException.unlessVisible(frame.user(), in);
+    private static ControlPath preparePage(String in, String name, PageFrame frame, Model model) {
+        NoAccessException.requireVhostAccess(frame.user(), in);
         model.addAttribute("vhost", in).addAttribute("name", name).addAttribute("queueLink", Paths.queue(in, name));
         return QueueMutations.path(in, name);
     }

@@ -42,7 +42,7 @@ import tools.jackson.databind.JsonNode;
 class QueueApi {
     private static final Set<String> ACK_MODES =
             Set.of("ack_requeue_true", "ack_requeue_false", "reject_requeue_true", "reject_requeue_false");
-    private static final int FETCH_MAX = 10_000;
+    private static final int MAX_FETCH_COUNT = 10_000;
     private static final String DETAILED = "detailed";
 
     private final BrokerQueries queries;
@@ -76,10 +76,11 @@ class QueueApi {
 
     @GetMapping("/queues/{vhost}/{name}")
     Object queue(@PathVariable String vhost, @PathVariable String name, HttpServletRequest request) {
-        JsonNode queue = ApiException.found(queries.find(
+        JsonNode queue = ApiException.orNotFound(queries.find(
                 SampleWindows.of(request, listPath(request, QueueMutations.path(vhost, name))), JsonNode.class));
-        return ListQuery.columns(
-                request, QueueWithoutStatistics.isWanted(request) ? QueueWithoutStatistics.of(queue, request) : queue);
+        return ListQuery.selectColumns(
+                request,
+                QueueWithoutStatistics.isRequested(request) ? QueueWithoutStatistics.of(queue, request) : queue);
     }
 
     @PutMapping("/queues/{vhost}/{name}")
@@ -127,9 +128,9 @@ class QueueApi {
             @PathVariable String vhost,
             @PathVariable String name,
             @RequestBody(required = false) byte @Nullable [] body) {
-        JsonBody wanted = JsonBody.of(body).require("count", "ackmode", "encoding");
-        String ackMode = wanted.text("ackmode", "");
-        String encoding = wanted.text("encoding", "");
+        JsonBody fields = JsonBody.of(body).require("count", "ackmode", "encoding");
+        String ackMode = fields.text("ackmode", "");
+        String encoding = fields.text("encoding", "");
         if (!ACK_MODES.contains(ackMode)) {
             throw ApiException.badRequest("ackmode is one of ack_requeue_true, ack_requeue_false, reject_requeue_true, "
                     + "reject_requeue_false");
@@ -137,18 +138,18 @@ class QueueApi {
         if (!encoding.equals("auto") && !encoding.equals("base64")) {
             throw ApiException.badRequest("Unsupported encoding. Please use auto or base64.");
         }
-        int count = wanted.integer("count", 0);
+        int count = fields.integer("count", 0);
         FetchRequest request = new FetchRequest(
-                count < 0 ? FETCH_MAX : Math.min(count, FETCH_MAX),
+                count < 0 ? MAX_FETCH_COUNT : Math.min(count, MAX_FETCH_COUNT),
                 ackMode,
                 encoding,
-                wanted.has("truncate") ? Integer.valueOf(wanted.integer("truncate", 0)) : null);
+                fields.has("truncate") ? Integer.valueOf(fields.integer("truncate", 0)) : null);
         return ApiResponses.of(commands.apply(QueueMutations.fetch(vhost, name, request)));
     }
 
     @PostMapping("/queues/{vhost}/{name}/actions")
     @RequiresTag(Tag.ADMINISTRATOR)
-    ResponseEntity<Object> act(
+    ResponseEntity<Object> runAction(
             @PathVariable String vhost,
             @PathVariable String name,
             @RequestBody(required = false) byte @Nullable [] body) {
@@ -156,42 +157,44 @@ class QueueApi {
         if (!action.equals(QueueAction.SYNC) && !action.equals(QueueAction.CANCEL_SYNC)) {
             throw ApiException.badRequest(List.of("unknown", action));
         }
-        return ApiResponses.of(commands.apply(QueueMutations.act(vhost, name, action)));
+        return ApiResponses.of(commands.apply(QueueMutations.syncAction(vhost, name, action)));
     }
 
     private static ControlPath listPath(HttpServletRequest request, ControlPath path) {
-        boolean isPlain = QueueWithoutStatistics.isWanted(request) && !QueueWithoutStatistics.isWithTotals(request);
-        return isPlain ? path.withoutStatistics() : path;
+        boolean omitStatistics =
+                QueueWithoutStatistics.isRequested(request) && !QueueWithoutStatistics.includesTotals(request);
+        return omitStatistics ? path.withoutStatistics() : path;
     }
 
-    private Object list(ControlPath whole, Predicate<String> isShown, HttpServletRequest request) {
+    private Object list(ControlPath basePath, Predicate<String> vhostFilter, HttpServletRequest request) {
         ListQuery query = ListQuery.of(request);
         boolean isInternal = "true".equals(request.getParameter("internal"));
-        ControlPath path = isInternal ? whole.with("internal", "true") : whole;
-        List<QueueList.Key> keys =
-                query.isPageByNames() && !isInternal && !SampleWindows.areAskedBy(request) ? keys(isShown) : List.of();
+        ControlPath path = isInternal ? basePath.with("internal", "true") : basePath;
+        List<QueueList.Key> keys = query.isPageByNames() && !isInternal && !SampleWindows.isRequested(request)
+                ? keys(vhostFilter)
+                : List.of();
         if (!keys.isEmpty()) {
-            return query.pageByNames(keys, page -> shown(queueList.rows(page), request));
+            return query.pageByNames(keys, page -> toResponse(queueList.rows(page), request));
         }
         List<QueueView> queues = queries.list(SampleWindows.of(request, listPath(request, path)), QueueView.class);
-        return query.apply(shown(VhostFilter.in(queues, QueueView::vhost, isShown), request));
+        return query.apply(toResponse(VhostFilter.filter(queues, QueueView::vhost, vhostFilter), request));
     }
 
     /** The queues of these vhosts, in the order of the whole list. */
-    private List<QueueList.Key> keys(Predicate<String> isShown) {
+    private List<QueueList.Key> keys(Predicate<String> vhostFilter) {
         return queueList.freshGroups().stream()
                 .filter(group ->
-                        !group.isInternal() && isShown.test(group.example().vhost()))
+                        !group.isInternal() && vhostFilter.test(group.example().vhost()))
                 .flatMap(group -> group.names().stream()
                         .map(name -> new QueueList.Key(group.example().vhost(), name)))
                 .sorted(Comparator.comparing(QueueList.Key::vhost).thenComparing(QueueList.Key::name))
                 .toList();
     }
 
-    private static List<?> shown(List<QueueView> queues, HttpServletRequest request) {
-        return QueueWithoutStatistics.isWanted(request)
+    private static List<?> toResponse(List<QueueView> queues, HttpServletRequest request) {
+        return QueueWithoutStatistics.isRequested(request)
                 ? queues.stream()
-                        .map(queue -> QueueWithoutStatistics.of(Json.tree(queue), request))
+                        .map(queue -> QueueWithoutStatistics.of(Json.toTree(queue), request))
                         .toList()
                 : queues;
     }

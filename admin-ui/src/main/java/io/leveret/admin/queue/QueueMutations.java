@@ -24,20 +24,20 @@ final class QueueMutations {
         return Mutation.put(KIND, vhost, name, path(vhost, name), declaration);
     }
 
-    static Mutation delete(String vhost, String name, boolean isOnlyUnused, boolean isOnlyEmpty) {
+    static Mutation delete(String vhost, String name, boolean ifUnused, boolean ifEmpty) {
         Mutation delete = Mutation.delete(KIND, vhost, name, path(vhost, name));
-        delete = isOnlyUnused ? delete.with("if-unused", "true") : delete;
-        return isOnlyEmpty ? delete.with("if-empty", "true") : delete;
+        delete = ifUnused ? delete.with("if-unused", "true") : delete;
+        return ifEmpty ? delete.with("if-empty", "true") : delete;
     }
 
     static Mutation purge(String vhost, String name) {
-        return Mutation.act(
+        return Mutation.action(
                 "purge", subject(vhost, name), "DELETE", path(vhost, name).plus("contents"), null);
     }
 
     /** Publishes through the default exchange, which routes by the queue's name. */
     static Mutation publish(String vhost, String name, PublishRequest message) {
-        return Mutation.act(
+        return Mutation.action(
                 "publish to",
                 subject(vhost, name),
                 "POST",
@@ -46,7 +46,7 @@ final class QueueMutations {
     }
 
     static Mutation fetch(String vhost, String name, FetchRequest request) {
-        return Mutation.act(
+        return Mutation.action(
                 "get messages from",
                 subject(vhost, name),
                 "POST",
@@ -60,12 +60,12 @@ final class QueueMutations {
             case MoveRequest.DEAD_LETTER -> "dead-letter messages of";
             default -> "move messages from";
         };
-        return Mutation.act(
+        return Mutation.action(
                 verb, subject(vhost, name), "POST", path(vhost, name).plus("moves"), request);
     }
 
     static Mutation cancelMove(String vhost, String name) {
-        return Mutation.act(
+        return Mutation.action(
                 "cancel the move from",
                 subject(vhost, name),
                 "DELETE",
@@ -74,7 +74,7 @@ final class QueueMutations {
     }
 
     static Mutation moveLeader(String vhost, String name, String node) {
-        return Mutation.act(
+        return Mutation.action(
                 "move the leader of",
                 subject(vhost, name),
                 "PUT",
@@ -82,9 +82,9 @@ final class QueueMutations {
                 Map.of("node", node));
     }
 
-    static Mutation act(String vhost, String name, String action) {
+    static Mutation syncAction(String vhost, String name, String action) {
         String verb = action.equals(QueueAction.SYNC) ? "synchronise" : "cancel synchronisation of";
-        return Mutation.act(
+        return Mutation.action(
                 verb, subject(vhost, name), "POST", path(vhost, name).plus("actions"), new QueueAction(action));
     }
 

@@ -43,7 +43,7 @@ import tools.jackson.databind.JsonNode;
 /** The page of one queue: its copies, effective policy, consumers and bindings, and the actions on it. */
 @Page
 class QueuePage {
-    private static final int FETCH_MAX = 100;
+    private static final int MAX_FETCH_COUNT = 100;
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -66,7 +66,7 @@ class QueuePage {
 
     /** Takes the name from the query, for names that cannot be part of a path. */
     @GetMapping("/queue")
-    String oddQueue(
+    String queueByQuery(
             @RequestParam String vhost,
             @RequestParam String name,
             @ModelAttribute("frame") PageFrame frame,
@@ -78,56 +78,56 @@ class QueuePage {
      * Handles all forms of the page. The queue's name is a form field, because not every name can be part of a path.
      */
     @PostMapping("/queue")
-    String change(
+    String submit(
             @RequestParam("in") String vhost,
             @RequestParam String name,
             @RequestParam("do") String what,
             @RequestParam Map<String, String> fields,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
-        NoAccessException.unlessVisible(frame.user(), vhost);
-        String back = "redirect:" + Paths.queue(vhost, name);
+        NoAccessException.requireVhostAccess(frame.user(), vhost);
+        String redirect = "redirect:" + Paths.queue(vhost, name);
         SubmittedForm form = SubmittedForm.of(what, fields);
-        form.keep(flash);
+        form.saveTo(flash);
         try {
             switch (what) {
                 case "sync", "cancel_sync" -> synchronise(vhost, name, what, frame, flash);
                 case "publish" -> publish(vhost, name, fields, flash);
                 case "get" -> {
                     fetch(vhost, name, fields, flash);
-                    back += "#get";
+                    redirect += "#get";
                 }
                 case "bind" -> bind(vhost, name, fields, flash);
                 case "unbind" -> unbind(vhost, name, fields, flash);
                 case "purge" -> purge(vhost, name, fields, flash);
-                case "delete" -> back = delete(vhost, name, fields, flash);
+                case "delete" -> redirect = delete(vhost, name, fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no action “" + what + "”.");
             }
-        } catch (InvalidFormFieldException wrong) {
-            form.refused(wrong).keep(flash);
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+        } catch (InvalidFormFieldException e) {
+            form.withError(e).saveTo(flash);
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute("refused", e.error().reason());
         }
-        return back;
+        return redirect;
     }
 
     private String page(String vhost, String name, PageFrame frame, Model model) {
-        NoAccessException.unlessVisible(frame.user(), vhost);
+        NoAccessException.requireVhostAccess(frame.user(), vhost);
         QueueView queue = queries.get(QueueMutations.path(vhost, name), QueueView.class);
         QueueRow row = new QueueRow(QueueSafety.of(queue, frame.cluster()), clock);
         model.addAttribute("row", row);
         model.addAttribute(
                 "copies",
                 row.copies().stream()
-                        .map(copy ->
-                                new ReplicaRow(copy, row.safety().messagesOn().contains(copy.node())))
+                        .map(replica -> new ReplicaRow(
+                                replica, row.safety().messagesOn().contains(replica.node())))
                         .toList());
         model.addAttribute(
                 "effective",
                 PolicyExplanation.of(
                         queue,
-                        policy("policies", vhost, queue.policy()),
-                        policy("operator-policies", vhost, queue.operatorPolicy())));
+                        findPolicy("policies", vhost, queue.policy()),
+                        findPolicy("operator-policies", vhost, queue.operatorPolicy())));
         model.addAttribute(
                 "bindings", queries.list(QueueMutations.path(vhost, name).plus("bindings"), BindingView.class));
         model.addAttribute("consumers", queue.consumerDetails() == null ? List.of() : queue.consumerDetails());
@@ -135,24 +135,24 @@ class QueuePage {
         return "queue/page";
     }
 
-    private @Nullable PolicyView policy(String path, String vhost, @Nullable String name) {
+    private @Nullable PolicyView findPolicy(String path, String vhost, @Nullable String name) {
         return name == null
                 ? null
                 : queries.find(ControlPath.of(path, vhost, name), PolicyView.class)
                         .orElse(null);
     }
 
-    private void synchronise(String vhost, String name, String what, PageFrame frame, RedirectAttributes flash) {
-        NoAccessException.unless(frame.user(), Tag.ADMINISTRATOR);
-        commands.apply(QueueMutations.act(vhost, name, what));
+    private void synchronise(String vhost, String name, String action, PageFrame frame, RedirectAttributes flash) {
+        NoAccessException.requireTag(frame.user(), Tag.ADMINISTRATOR);
+        commands.apply(QueueMutations.syncAction(vhost, name, action));
         flash.addFlashAttribute(
                 "done",
-                what.equals(QueueAction.SYNC) ? "Synchronisation has started." : "Synchronisation is cancelled.");
+                action.equals(QueueAction.SYNC) ? "Synchronisation has started." : "Synchronisation is cancelled.");
     }
 
     private void publish(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
-        CommandResponse answer = commands.apply(QueueMutations.publish(vhost, name, FormMessage.of(fields, name)));
-        JsonNode outcome = Json.parse(answer.body());
+        CommandResponse response = commands.apply(QueueMutations.publish(vhost, name, FormMessage.of(fields, name)));
+        JsonNode outcome = Json.parse(response.body());
         if (!outcome.path("routed").asBoolean(false)) {
             flash.addFlashAttribute("refused", "The message was routed to no queue.");
         } else if (outcome.path("confirmed").asBoolean(true)) {
@@ -166,29 +166,30 @@ class QueuePage {
 
     private void fetch(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String count = fields.getOrDefault("count", "1");
-        int wanted = count.matches("[0-9]{1,6}") ? Math.max(1, Math.min(FETCH_MAX, Integer.parseInt(count))) : 1;
+        int fetchCount =
+                count.matches("[0-9]{1,6}") ? Math.max(1, Math.min(MAX_FETCH_COUNT, Integer.parseInt(count))) : 1;
         String mode = fields.getOrDefault("ackmode", "ack_requeue_true");
-        FetchRequest request =
-                new FetchRequest(wanted, mode, fields.getOrDefault("encoding", "auto"), FetchedRow.PAYLOAD_BYTES_MAX);
+        FetchRequest request = new FetchRequest(
+                fetchCount, mode, fields.getOrDefault("encoding", "auto"), FetchedRow.MAX_PAYLOAD_BYTES);
         if (!mode.endsWith("_requeue_true")) {
-            beforeRemoving(vhost, name, mode, wanted).askUnlessConfirmed(fields);
+            removalConfirmation(vhost, name, mode, fetchCount).requireConfirmed(fields);
         }
-        CommandResponse answer = commands.apply(QueueMutations.fetch(vhost, name, request));
-        List<FetchedRow> messages = FetchedRow.all(answer.body());
+        CommandResponse response = commands.apply(QueueMutations.fetch(vhost, name, request));
+        List<FetchedRow> messages = FetchedRow.parseAll(response.body());
         flash.addFlashAttribute("messages", messages);
     }
 
-    private static Confirmation beforeRemoving(String vhost, String name, String mode, int count) {
-        boolean isTaken = mode.startsWith("ack");
-        String action = (isTaken ? "Take up to " : "Drop up to ") + Formats.count(count, "message");
+    private static Confirmation removalConfirmation(String vhost, String name, String mode, int count) {
+        boolean isAck = mode.startsWith("ack");
+        String action = (isAck ? "Take up to " : "Drop up to ") + Formats.count(count, "message");
         return new Confirmation(
                 action + " from " + name + "?",
                 List.of(
-                        isTaken
+                        isAck
                                 ? "The messages are removed permanently. No consumer gets them."
                                 : "The messages go to the queue’s dead-letter exchange. Without one they are lost.",
                         "The next page shows them once, and of each payload only the first "
-                                + Formats.bytes(FetchedRow.PAYLOAD_BYTES_MAX) + "."),
+                                + Formats.bytes(FetchedRow.MAX_PAYLOAD_BYTES) + "."),
                 List.of(),
                 action,
                 Paths.queue(vhost, name));
@@ -204,13 +205,13 @@ class QueuePage {
 
     private void unbind(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String source = fields.getOrDefault("source", "");
-        Confirmation.beforeUnbinding(source, name, Paths.queue(vhost, name)).askUnlessConfirmed(fields);
+        Confirmation.forUnbind(source, name, Paths.queue(vhost, name)).requireConfirmed(fields);
         commands.apply(BindingMutations.unbind(vhost, source, "q", name, fields.getOrDefault("key", "~")));
         flash.addFlashAttribute("done", "Unbound from " + source + ".");
     }
 
     private void purge(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
-        if (!isConfirmed(name, fields, flash)) {
+        if (!checkConfirmation(name, fields, flash)) {
             return;
         }
         commands.apply(QueueMutations.purge(vhost, name));
@@ -218,7 +219,7 @@ class QueuePage {
     }
 
     private String delete(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
-        if (!isConfirmed(name, fields, flash)) {
+        if (!checkConfirmation(name, fields, flash)) {
             return "redirect:" + Paths.queue(vhost, name);
         }
         commands.apply(QueueMutations.delete(vhost, name, false, false));
@@ -227,7 +228,7 @@ class QueuePage {
         return "redirect:/queues";
     }
 
-    private static boolean isConfirmed(String name, Map<String, String> fields, RedirectAttributes flash) {
+    private static boolean checkConfirmation(String name, Map<String, String> fields, RedirectAttributes flash) {
         if (name.equals(fields.get("confirm"))) {
             return true;
         }

@@ -53,21 +53,21 @@ class QueuePages {
             "deliver", QueueMeasure.DELIVER_RATE,
             "ack", QueueMeasure.ACK_RATE);
 
-    private static final List<ColumnSelection.Column> OFFERED = List.of(
-            ColumnSelection.usual("features", "Features"),
-            ColumnSelection.usual("leader", "Leader"),
-            ColumnSelection.usual("mirrors", "Mirrors"),
-            ColumnSelection.usual("safety", "Safety"),
-            ColumnSelection.usual("state", "State"),
-            ColumnSelection.usual("consumers", "Consumers"),
-            ColumnSelection.usual("ready", "Ready"),
-            ColumnSelection.usual("unacked", "Unacked"),
-            ColumnSelection.usual("total", "Total"),
-            ColumnSelection.extra("bytes", "Size"),
-            ColumnSelection.extra("memory", "Memory"),
-            ColumnSelection.usual("in", "Incoming /s"),
-            ColumnSelection.usual("deliver", "Deliver /s"),
-            ColumnSelection.usual("ack", "Ack /s"));
+    private static final List<ColumnSelection.Column> AVAILABLE_COLUMNS = List.of(
+            ColumnSelection.visibleByDefault("features", "Features"),
+            ColumnSelection.visibleByDefault("leader", "Leader"),
+            ColumnSelection.visibleByDefault("mirrors", "Mirrors"),
+            ColumnSelection.visibleByDefault("safety", "Safety"),
+            ColumnSelection.visibleByDefault("state", "State"),
+            ColumnSelection.visibleByDefault("consumers", "Consumers"),
+            ColumnSelection.visibleByDefault("ready", "Ready"),
+            ColumnSelection.visibleByDefault("unacked", "Unacked"),
+            ColumnSelection.visibleByDefault("total", "Total"),
+            ColumnSelection.hiddenByDefault("bytes", "Size"),
+            ColumnSelection.hiddenByDefault("memory", "Memory"),
+            ColumnSelection.visibleByDefault("in", "Incoming /s"),
+            ColumnSelection.visibleByDefault("deliver", "Deliver /s"),
+            ColumnSelection.visibleByDefault("ack", "Ack /s"));
 
     private final BrokerCommands commands;
     private final QueueList queueList;
@@ -85,19 +85,19 @@ class QueuePages {
 
     @GetMapping("/queues")
     String list(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
-        List<QueueSafety> groups = frame.judged(queueList.groups());
+        List<QueueSafety> groups = frame.assessSafety(queueList.groups());
         PageQuery query = PageQuery.of(request);
         TableList<ListedQueue> page = ListedQueue.page(
-                groups, group -> passesQuick(group, query.parameters()), order(query.value("sort")), request);
+                groups, group -> matchesQuickFilter(group, query.parameters()), order(query.value("sort")), request);
         List<QueueRow> rows = queueList
                 .rows(page.rows().stream().map(ListedQueue::key).toList())
                 .stream()
                 .map(queue -> new QueueRow(QueueSafety.of(queue, frame.cluster()), clock))
                 .toList();
-        ColumnSelection columns = ColumnSelection.of("queues", OFFERED, request);
+        ColumnSelection columns = ColumnSelection.of("queues", AVAILABLE_COLUMNS, request);
         model.addAttribute("list", page.withRows(rows));
-        model.addAttribute("rowsHtml", QueueTableRenderer.rows(rows, columns, frame.isWithVhosts()));
-        model.addAttribute("quick", quick(groups, frame.cluster(), request));
+        model.addAttribute("rowsHtml", QueueTableRenderer.render(rows, columns, frame.isWithVhosts()));
+        model.addAttribute("quick", quickFilters(groups, frame.cluster(), request));
         model.addAttribute(
                 "nodeNames",
                 frame.cluster().nodes().stream()
@@ -116,10 +116,10 @@ class QueuePages {
             @RequestParam Map<String, String> fields,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
-        NoAccessException.unlessVisible(frame.user(), in);
+        NoAccessException.requireVhostAccess(frame.user(), in);
         SubmittedForm form = SubmittedForm.of("add", fields);
-        if (QueueHints.EDITOR.isPressed(form)) {
-            QueueHints.EDITOR.pressed(form).keep(flash);
+        if (QueueHints.EDITOR.hasEditAction(form)) {
+            QueueHints.EDITOR.applyEditAction(form).saveTo(flash);
             return "redirect:/queues";
         }
         String node = form.value("node");
@@ -127,43 +127,44 @@ class QueuePages {
             QueueDeclaration declaration = new QueueDeclaration(
                     !"false".equals(fields.get("durable")),
                     "true".equals(fields.get("autoDelete")),
-                    QueueHints.EDITOR.read(form),
+                    QueueHints.EDITOR.parse(form),
                     node.isEmpty() ? null : node);
             boolean isNew = commands.apply(QueueMutations.declare(in, name, declaration))
                     .isCreated();
             flash.addFlashAttribute(
                     "done", isNew ? "Queue " + name + " is declared." : "Queue " + name + " already exists.");
             return "redirect:" + Paths.queue(in, name);
-        } catch (InvalidFormFieldException wrong) {
-            form.refused(wrong).keep(flash);
-        } catch (BrokerRefusedException refused) {
-            form.refused(refused).keep(flash);
+        } catch (InvalidFormFieldException e) {
+            form.withError(e).saveTo(flash);
+        } catch (BrokerRefusedException e) {
+            form.withError(e).saveTo(flash);
         }
         return "redirect:/queues";
     }
 
-    private static List<QuickFilter> quick(List<QueueSafety> groups, ClusterState cluster, HttpServletRequest request) {
-        List<QuickFilter> quick = new ArrayList<>();
-        String now = PageQuery.text(PageQuery.of(request).without("sort dir page page_size"));
-        quick.add(new QuickFilter(
+    private static List<QuickFilter> quickFilters(
+            List<QueueSafety> groups, ClusterState cluster, HttpServletRequest request) {
+        List<QuickFilter> filters = new ArrayList<>();
+        String currentQuery = PageQuery.toQueryString(PageQuery.of(request).without("sort dir page page_size"));
+        filters.add(new QuickFilter(
                 Pill.of(
                         "",
                         "All "
                                 + Formats.number(groups.stream()
-                                        .filter(group -> passesQuick(group, Map.of()))
+                                        .filter(group -> matchesQuickFilter(group, Map.of()))
                                         .mapToLong(QueueSafety::count)
                                         .sum())),
                 "?",
-                now.isEmpty()));
+                currentQuery.isEmpty()));
         for (Verdict verdict : Verdict.values()) {
             if (!verdict.isFine()) {
                 Pill pill = Verdicts.pill(verdict);
-                addQuick(quick, now, groups, pill.kind(), pill.text(), "safety=" + verdict.word());
+                addQuickFilter(filters, currentQuery, groups, pill.kind(), pill.text(), "safety=" + verdict.word());
             }
         }
-        addQuick(quick, now, groups, "busy", "Syncing", "mirror=syncing");
-        addQuick(quick, now, groups, "bad", "Mirror down", "mirror=down");
-        addQuick(quick, now, groups, "", "Internal", "kind=internal");
+        addQuickFilter(filters, currentQuery, groups, "busy", "Syncing", "mirror=syncing");
+        addQuickFilter(filters, currentQuery, groups, "bad", "Mirror down", "mirror=down");
+        addQuickFilter(filters, currentQuery, groups, "", "Internal", "kind=internal");
         Map<String, Long> leaders = new TreeMap<>();
         for (QueueSafety group : groups) {
             String leader = String.valueOf(group.queue().leader());
@@ -171,27 +172,32 @@ class QueuePages {
                 leaders.merge(leader, (long) group.count(), Long::sum);
             }
         }
-        leaders.forEach((node, count) -> quick.add(new QuickFilter(
+        leaders.forEach((node, count) -> filters.add(new QuickFilter(
                 new Pill("leader", cluster.shortName(node) + " leads " + Formats.number(count), node),
                 "?leader=" + PercentEncoding.encode(node),
-                now.equals("leader=" + PercentEncoding.encode(node)))));
-        return quick;
+                currentQuery.equals("leader=" + PercentEncoding.encode(node)))));
+        return filters;
     }
 
-    private static void addQuick(
-            List<QuickFilter> quick, String now, List<QueueSafety> groups, String kind, String text, String query) {
+    private static void addQuickFilter(
+            List<QuickFilter> filters,
+            String currentQuery,
+            List<QueueSafety> groups,
+            String kind,
+            String text,
+            String query) {
         String[] pair = query.split("=", -1);
         long count = groups.stream()
-                .filter(group -> passesQuick(group, Map.of(pair[0], pair[1])))
+                .filter(group -> matchesQuickFilter(group, Map.of(pair[0], pair[1])))
                 .mapToLong(QueueSafety::count)
                 .sum();
-        if (count > 0 || now.equals(query)) {
-            quick.add(
-                    new QuickFilter(Pill.of(kind, text + " " + Formats.number(count)), "?" + query, now.equals(query)));
+        if (count > 0 || currentQuery.equals(query)) {
+            filters.add(new QuickFilter(
+                    Pill.of(kind, text + " " + Formats.number(count)), "?" + query, currentQuery.equals(query)));
         }
     }
 
-    private static boolean passesQuick(QueueSafety group, Map<String, String> parameters) {
+    private static boolean matchesQuickFilter(QueueSafety group, Map<String, String> parameters) {
         // Internal queues hold messages too, so a question about replicas includes them.
         if (Stream.of("safety", "reason", "leader", "mirror").noneMatch(parameters::containsKey)) {
             return QueueKind.of(group.queue().name()).isInternal() == "internal".equals(parameters.get("kind"));
@@ -219,7 +225,7 @@ class QueuePages {
     private ListedQueue.Order order(String column) {
         QueueMeasure measure = MEASURES.get(column);
         if (measure != null) {
-            return ListedQueue.Order.byFigure(column, queueList.values(measure));
+            return ListedQueue.Order.byMetric(column, queueList.values(measure));
         }
         return switch (column) {
             case "leader" ->

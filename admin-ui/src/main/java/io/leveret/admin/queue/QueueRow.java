@@ -38,7 +38,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         }
     }
 
-    private static final Map<String, Feature> BY_KEY = Map.of(
+    private static final Map<String, Feature> FEATURES_BY_KEY = Map.of(
             "message-ttl", new Feature("TTL", "message TTL"),
             "expires", new Feature("Exp", "deleted when unused"),
             "max-length", new Feature("Lim", "length limit"),
@@ -89,8 +89,8 @@ public record QueueRow(QueueSafety safety, Clock clock) {
                 || "lazy".equals(queue().arguments().get("x-queue-mode"))) {
             features.add(new Feature("lazy", "bodies kept on disk"));
         }
-        BY_KEY.keySet().stream().sorted().forEach(key -> {
-            Feature feature = BY_KEY.get(key);
+        FEATURES_BY_KEY.keySet().stream().sorted().forEach(key -> {
+            Feature feature = FEATURES_BY_KEY.get(key);
             if (feature != null
                     && (policy.containsKey(key) || queue().arguments().containsKey("x-" + key))) {
                 features.add(feature);
@@ -127,11 +127,11 @@ public record QueueRow(QueueSafety safety, Clock clock) {
             case NO_SPARE_COPY -> "no replica to spare";
             case ONE_ZONE -> "all copies in one zone";
             case MAJORITY_IN_ZONE, QUORUM_IN_ZONE -> "no zone to spare";
-            default -> safety.verdict().isOutage() ? Advice.of(safety) : withoutLeader();
+            default -> safety.verdict().isOutage() ? Advice.of(safety) : describeLeaderLoss();
         };
     }
 
-    private String withoutLeader() {
+    private String describeLeaderLoss() {
         String leader = Objects.requireNonNullElse(queue().leader(), "");
         String node = safety.cluster().shortName(leader);
         return switch (safety.effectOfLosing(leader)) {
@@ -153,7 +153,8 @@ public record QueueRow(QueueSafety safety, Clock clock) {
                         + safety.inSync() + " of " + safety.replicas().size() + " replicas are in sync.";
             case TEMPORARY -> finding + ".";
             case AT_RISK, ONE_COPY, UNKNOWN ->
-                finding + (withoutLeader().isEmpty() ? "" : ": " + withoutLeader()) + ". " + Advice.of(safety);
+                finding + (describeLeaderLoss().isEmpty() ? "" : ": " + describeLeaderLoss()) + ". "
+                        + Advice.of(safety);
             case INCOMPLETE -> finding + ". They return with that node. " + Advice.of(safety);
             case BLOCKED -> finding + ". Consumers are not affected. " + Advice.of(safety);
             case DOWN, PAUSED -> finding + ". Nothing is confirmed or delivered. " + Advice.of(safety);
@@ -162,10 +163,11 @@ public record QueueRow(QueueSafety safety, Clock clock) {
 
     /** For an incomplete queue with a worse verdict, which must not hide this; otherwise empty. */
     public String absentMessages() {
-        SafetyReason away = SafetyReason.MESSAGES_AWAY;
-        return safety.reason() == away || !safety.reasons().contains(away)
+        SafetyReason awayReason = SafetyReason.MESSAGES_AWAY;
+        return safety.reason() == awayReason || !safety.reasons().contains(awayReason)
                 ? ""
-                : "It also has " + Verdicts.finding(away, List.of(safety)) + ". " + Advice.of(away, List.of(safety));
+                : "It also has " + Verdicts.finding(awayReason, List.of(safety)) + ". "
+                        + Advice.of(awayReason, List.of(safety));
     }
 
     public Pill state() {
@@ -180,18 +182,18 @@ public record QueueRow(QueueSafety safety, Clock clock) {
     }
 
     public NumericCell ready() {
-        QueueFigures figures = queue().figures();
-        return NumericCell.of(figures == null ? null : figures.ready());
+        QueueFigures stats = queue().figures();
+        return NumericCell.of(stats == null ? null : stats.ready());
     }
 
     public NumericCell unacked() {
-        QueueFigures figures = queue().figures();
-        return NumericCell.of(figures == null ? null : figures.unacked());
+        QueueFigures stats = queue().figures();
+        return NumericCell.of(stats == null ? null : stats.unacked());
     }
 
     public NumericCell total() {
-        QueueFigures figures = queue().figures();
-        return NumericCell.of(figures == null ? null : figures.messages());
+        QueueFigures stats = queue().figures();
+        return NumericCell.of(stats == null ? null : stats.messages());
     }
 
     public NumericCell incoming() {
@@ -207,24 +209,24 @@ public record QueueRow(QueueSafety safety, Clock clock) {
     }
 
     public String consumers() {
-        QueueFigures figures = queue().figures();
-        return Formats.number(figures == null ? null : figures.consumers());
+        QueueFigures stats = queue().figures();
+        return Formats.number(stats == null ? null : stats.consumers());
     }
 
     /** The share of the time in which no message waited for a consumer; a dash without consumers. */
     public String capacity() {
-        QueueFigures figures = queue().figures();
-        Double capacity = figures == null || Objects.equals(figures.consumers(), 0) ? null : figures.consumerCapacity();
+        QueueFigures stats = queue().figures();
+        Double capacity = stats == null || Objects.equals(stats.consumers(), 0) ? null : stats.consumerCapacity();
         return capacity == null ? Formats.UNKNOWN : Formats.percent(Math.round(capacity * 100), 100);
     }
 
     public String memory() {
-        QueueFigures figures = queue().figures();
-        return Formats.bytes(figures == null ? null : figures.memory());
+        QueueFigures stats = queue().figures();
+        return Formats.bytes(stats == null ? null : stats.memory());
     }
 
     public String bytes() {
-        QueueFigures figures = queue().figures();
-        return Formats.bytes(figures == null ? null : figures.bytes());
+        QueueFigures stats = queue().figures();
+        return Formats.bytes(stats == null ? null : stats.bytes());
     }
 }

@@ -14,67 +14,67 @@ import org.jspecify.annotations.Nullable;
 final class QueueTableRenderer {
     private final HtmlBuilder html = new HtmlBuilder();
     private final ColumnSelection columns;
-    private final boolean isWithVhosts;
+    private final boolean showVhosts;
 
-    private QueueTableRenderer(ColumnSelection columns, boolean isWithVhosts) {
+    private QueueTableRenderer(ColumnSelection columns, boolean showVhosts) {
         this.columns = columns;
-        this.isWithVhosts = isWithVhosts;
+        this.showVhosts = showVhosts;
     }
 
     /** The HTML of the rows. */
-    static String rows(List<QueueRow> rows, ColumnSelection columns, boolean isWithVhosts) {
-        QueueTableRenderer table = new QueueTableRenderer(columns, isWithVhosts);
-        rows.forEach(table::row);
+    static String render(List<QueueRow> rows, ColumnSelection columns, boolean showVhosts) {
+        QueueTableRenderer table = new QueueTableRenderer(columns, showVhosts);
+        rows.forEach(table::writeRow);
         return table.html.toString();
     }
 
-    private void row(QueueRow row) {
+    private void writeRow(QueueRow row) {
         html.open("tr", "role", "row", "class", row.rowClass());
-        name(row);
-        if (isWithVhosts) {
-            cell("Virtual host", "")
+        writeName(row);
+        if (showVhosts) {
+            openCell("Virtual host", "")
                     .element("span", row.vhost(), "class", "clip", "title", row.vhost())
                     .close();
         }
         if (columns.has("features")) {
-            features(row);
+            writeFeatures(row);
         }
         if (columns.has("leader")) {
-            leader(row.leader());
+            writeLeader(row.leader());
         }
         if (columns.has("mirrors")) {
-            mirrors(row.mirrors());
+            writeMirrors(row.mirrors());
         }
         if (columns.has("safety")) {
-            safety(row.verdict(), row.verdictNote());
+            writeSafety(row.verdict(), row.verdictNote());
         }
         if (columns.has("state")) {
-            cell("State", "");
-            pill(row.state()).close();
+            openCell("State", "");
+            writePill(row.state()).close();
         }
-        figure("consumers", "Consumers", new QueueRow.NumericCell(row.consumers(), "num"));
-        figure("ready", "Ready", row.ready());
-        figure("unacked", "Unacked", row.unacked());
-        figure("total", "Total", row.total());
+        writeNumber("consumers", "Consumers", new QueueRow.NumericCell(row.consumers(), "num"));
+        writeNumber("ready", "Ready", row.ready());
+        writeNumber("unacked", "Unacked", row.unacked());
+        writeNumber("total", "Total", row.total());
         if (columns.has("bytes")) {
-            cell("Size", "num").text(row.bytes()).close();
+            openCell("Size", "num").text(row.bytes()).close();
         }
         if (columns.has("memory")) {
-            cell("Memory", "num").text(row.memory()).close();
+            openCell("Memory", "num").text(row.memory()).close();
         }
-        figure("in", "Incoming /s", row.incoming());
-        figure("deliver", "Deliver /s", row.delivered());
-        figure("ack", "Ack /s", row.acked());
+        writeNumber("in", "Incoming /s", row.incoming());
+        writeNumber("deliver", "Deliver /s", row.delivered());
+        writeNumber("ack", "Ack /s", row.acked());
         html.close().text("\n");
     }
 
-    private void name(QueueRow row) {
+    private void writeName(QueueRow row) {
         html.open("th", "scope", "row", "role", "rowheader");
         html.element("a", row.name(), "href", row.link()).close();
     }
 
-    private void features(QueueRow row) {
-        cell("Features", "half");
+    private void writeFeatures(QueueRow row) {
+        openCell("Features", "half");
         for (QueueRow.Feature feature : row.features()) {
             html.element("abbr", feature.text(), "class", "tag", "title", feature.title())
                     .text(" ");
@@ -86,26 +86,26 @@ final class QueueTableRenderer {
         html.close();
     }
 
-    private void leader(@Nullable ReplicaBadge leader) {
-        cell("Leader", "");
+    private void writeLeader(@Nullable ReplicaBadge leader) {
+        openCell("Leader", "");
         if (leader == null) {
             html.element("span", "none", "class", "copy bad");
         } else {
-            copy("span", leader).close();
+            openReplica("span", leader).close();
         }
         html.close();
     }
 
-    private void mirrors(List<ReplicaBadge> mirrors) {
-        cell("Mirrors", "half");
+    private void writeMirrors(List<ReplicaBadge> mirrors) {
+        openCell("Mirrors", "half");
         if (mirrors.isEmpty()) {
             html.element("span", "no mirrors", "class", "copy none").close();
             return;
         }
         html.open("ul", "class", "copies");
         for (ReplicaBadge mirror : mirrors) {
-            copy("li", mirror);
-            if (mirror.shortWords().isEmpty()) {
+            openReplica("li", mirror);
+            if (mirror.stateSuffix().isEmpty()) {
                 html.element("span", " " + mirror.words(), "class", "sr");
             }
             html.close();
@@ -113,34 +113,34 @@ final class QueueTableRenderer {
         html.close().close();
     }
 
-    private void safety(Pill verdict, String note) {
-        cell("Safety", "half");
+    private void writeSafety(Pill verdict, String note) {
+        openCell("Safety", "half");
         // One line has no room for the note. A card shows it, and so does the page of the queue.
-        pill(note.isEmpty() ? verdict : new Pill(verdict.kind(), verdict.text(), note));
+        writePill(note.isEmpty() ? verdict : new Pill(verdict.kind(), verdict.text(), note));
         if (!note.isEmpty()) {
             html.element("small", note, "class", "muted note");
         }
         html.close();
     }
 
-    private void figure(String column, String label, QueueRow.NumericCell figure) {
+    private void writeNumber(String column, String label, QueueRow.NumericCell number) {
         if (columns.has(column)) {
-            cell(label, figure.css()).text(figure.text()).close();
+            openCell(label, number.css()).text(number.text()).close();
         }
     }
 
-    private HtmlBuilder pill(Pill pill) {
+    private HtmlBuilder writePill(Pill pill) {
         return html.element("span", pill.text(), "class", "pill " + pill.kind(), "title", pill.title());
     }
 
     /** Leaves the element open. */
-    private HtmlBuilder copy(String tag, ReplicaBadge copy) {
-        return html.open(tag, "class", "copy " + copy.kind(), "title", copy.title())
-                .text(copy.shortNode() + copy.shortWords());
+    private HtmlBuilder openReplica(String tag, ReplicaBadge badge) {
+        return html.open(tag, "class", "copy " + badge.kind(), "title", badge.title())
+                .text(badge.shortNode() + badge.stateSuffix());
     }
 
     /** Leaves the cell open. */
-    private HtmlBuilder cell(String label, String css) {
+    private HtmlBuilder openCell(String label, String css) {
         return html.open("td", "role", "cell", "data-label", label, "class", css);
     }
 }

@@ -10,7 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
  * A queue without statistics ({@code disable_stats}), but with its totals if {@code enable_queue_totals} is also set.
  */
 final class QueueWithoutStatistics {
-    private static final List<String> PLAIN = List.of(
+    private static final List<String> BASIC_FIELDS = List.of(
             "arguments",
             "auto_delete",
             "durable",
@@ -26,29 +26,29 @@ final class QueueWithoutStatistics {
             "synchronised_slave_nodes",
             "type",
             "vhost");
-    private static final List<String> TOTALS = List.of("messages", "messages_ready", "messages_unacknowledged");
+    private static final List<String> TOTAL_FIELDS = List.of("messages", "messages_ready", "messages_unacknowledged");
 
     private QueueWithoutStatistics() {}
 
-    static boolean isWanted(HttpServletRequest request) {
+    static boolean isRequested(HttpServletRequest request) {
         return "true".equals(request.getParameter("disable_stats"));
     }
 
-    static boolean isWithTotals(HttpServletRequest request) {
+    static boolean includesTotals(HttpServletRequest request) {
         return "true".equals(request.getParameter("enable_queue_totals"));
     }
 
-    static JsonNode of(JsonNode all, HttpServletRequest request) {
+    static JsonNode of(JsonNode queue, HttpServletRequest request) {
 
-        ObjectNode some = JsonNodeFactory.instance.objectNode();
-        PLAIN.forEach(key -> copy(all, some, key));
-        if (isWithTotals(request)) {
-            TOTALS.forEach(key -> copy(all, some, key));
+        ObjectNode filtered = JsonNodeFactory.instance.objectNode();
+        BASIC_FIELDS.forEach(key -> copyField(queue, filtered, key));
+        if (includesTotals(request)) {
+            TOTAL_FIELDS.forEach(key -> copyField(queue, filtered, key));
         }
-        return some;
+        return filtered;
     }
 
-    private static void copy(JsonNode from, ObjectNode to, String key) {
+    private static void copyField(JsonNode from, ObjectNode to, String key) {
         JsonNode value = from.get(key);
         if (value != null && !value.isNull()) {
             to.set(key, value);

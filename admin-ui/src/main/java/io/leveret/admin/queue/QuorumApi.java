@@ -24,8 +24,8 @@ class QuorumApi {
 
     @GetMapping("/queues/quorum/{vhost}/{name}/status")
     ResponseEntity<Object> status(@PathVariable String vhost, @PathVariable String name) {
-        QueueView queue =
-                ApiException.found(queries.find(QueueMutations.path(vhost, name).withoutStatistics(), QueueView.class));
+        QueueView queue = ApiException.orNotFound(
+                queries.find(QueueMutations.path(vhost, name).withoutStatistics(), QueueView.class));
         ReplicationView replication = queue.replication();
         if (replication == null || !queue.type().equals("quorum")) {
             return ResponseEntity.status(503).body(Map.of("status", "failed", "reason", "classic_queue_not_supported"));
@@ -37,15 +37,15 @@ class QuorumApi {
     /** Refuses with 400, because clients take a 404 for "there is nothing to do". */
     @PostMapping({"/queues/quorum/{vhost}/{name}/replicas/add", "/queues/quorum/replicas/on/{node}/grow"})
     void add() {
-        throw placedByCluster();
+        throw manualPlacementError();
     }
 
     @DeleteMapping({"/queues/quorum/{vhost}/{name}/replicas/delete", "/queues/quorum/replicas/on/{node}/shrink"})
     void delete() {
-        throw placedByCluster();
+        throw manualPlacementError();
     }
 
-    private static ApiException placedByCluster() {
+    private static ApiException manualPlacementError() {
         return ApiException.badRequest(
                 "the cluster places the members of a quorum queue itself. To empty a node, run forget_cluster_node; to move its leaders, drain it");
     }

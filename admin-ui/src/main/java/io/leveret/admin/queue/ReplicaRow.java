@@ -30,11 +30,11 @@ public record ReplicaRow(ReplicaBadge mark, boolean isNeeded) {
         if (sync == null) {
             return "";
         }
-        String left = Formats.bytes(sync.bytesLeft()) + " left";
+        String remaining = Formats.bytes(sync.bytesLeft()) + " left";
         if (sync.bytesPerSecond() <= 0) {
-            return left;
+            return remaining;
         }
-        return left + " at " + Formats.bytes(sync.bytesPerSecond()) + "/s, about "
+        return remaining + " at " + Formats.bytes(sync.bytesPerSecond()) + "/s, about "
                 + Formats.duration(Duration.ofSeconds(sync.bytesLeft() / sync.bytesPerSecond() + 1));
     }
 

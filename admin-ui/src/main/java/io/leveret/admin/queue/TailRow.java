@@ -24,6 +24,6 @@ public record TailRow(TailedMessage message) {
 
     public String properties() {
         TailedMessage.Content content = message.content();
-        return content == null || content.properties().isEmpty() ? "" : Json.text(content.properties());
+        return content == null || content.properties().isEmpty() ? "" : Json.serialize(content.properties());
     }
 }

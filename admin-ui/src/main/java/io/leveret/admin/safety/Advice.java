@@ -22,13 +22,13 @@ public final class Advice {
     public static String of(SafetyReason reason, List<QueueSafety> queues) {
         QueueSafety first = queues.get(0);
         if (reason == SafetyReason.MESSAGES_AWAY) {
-            return keepDisks(disksNeeded(queues));
+            return keepDisksAdvice(nodesWithMissingMessages(queues));
         }
         return queues.size() == 1 && first.count() == 1 ? of(first, reason) : of(reason, first.cluster());
     }
 
     /** The absent nodes that may have messages which the leaders lack. */
-    public static List<String> disksNeeded(List<QueueSafety> queues) {
+    public static List<String> nodesWithMissingMessages(List<QueueSafety> queues) {
         return queues.stream()
                 .flatMap(queue -> queue.messagesOn().stream())
                 .distinct()
@@ -38,7 +38,7 @@ public final class Advice {
 
     private static String of(QueueSafety safety, SafetyReason reason) {
         ReplicaView leader = safety.leader();
-        String general = of(reason, safety.cluster());
+        String generalAdvice = of(reason, safety.cluster());
         return switch (reason) {
             case NO_LEADER ->
                 leader != null && Set.of(Effect.FAILS_OVER, Effect.NACKS).contains(safety.effectOfLosing(leader.node()))
@@ -47,44 +47,46 @@ public final class Advice {
                                 .filter(node -> node.equals(safety.queue().leader()))
                                 .findFirst()
                                 .map(node -> "Start " + node + ".")
-                                .orElse(general);
+                                .orElse(generalAdvice);
             case LEADER_BROKEN ->
-                leader == null || leader.reason() == null ? general : "Its node says: " + leader.reason() + ".";
+                leader == null || leader.reason() == null ? generalAdvice : "Its node says: " + leader.reason() + ".";
             case NO_POLICY ->
                 safety.queue().policy() == null
                         ? "No policy matches. Mirror it with a policy."
                         : "Policy " + safety.queue().policy() + " does not mirror it. Add ha-mode there.";
-            case MESSAGES_AWAY -> keepDisks(safety.messagesOn());
-            case MIRRORS_AWAY, NOT_SYNCHRONISED, SYNCING -> ofMirrors(safety);
-            default -> general;
+            case MESSAGES_AWAY -> keepDisksAdvice(safety.messagesOn());
+            case MIRRORS_AWAY, NOT_SYNCHRONISED, SYNCING -> mirrorAdvice(safety);
+            default -> generalAdvice;
         };
     }
 
     /** The step for all queues with this reason. */
     public static String of(SafetyReason reason, ClusterState cluster) {
         return switch (reason) {
-            case NO_LEADER -> bringBack(cluster, "Wait for the nodes that have just started.");
+            case NO_LEADER -> recoverNodesAdvice(cluster, "Wait for the nodes that have just started.");
             case LEADER_BROKEN -> "Read the cause in the log of the leader’s node.";
-            case NO_MAJORITY, LEADER_PAUSED -> bringBack(cluster, "Check the network between the nodes.");
+            case NO_MAJORITY, LEADER_PAUSED -> recoverNodesAdvice(cluster, "Check the network between the nodes.");
             case TOO_FEW_IN_SYNC, NO_SPARE_COPY ->
-                bringBack(cluster, "Synchronise or add mirrors, or lower ha-min-in-sync.");
+                recoverNodesAdvice(cluster, "Synchronise or add mirrors, or lower ha-min-in-sync.");
             case ALARM ->
                 "Free memory or disk space on " + String.join(" and ", cluster.alarmed()) + ", or raise the limit.";
-            case MESSAGES_AWAY -> keepDisks(cluster.down());
-            case MIRRORS_AWAY -> bringBack(cluster, "Read the cause in the log of the mirror’s node.");
+            case MESSAGES_AWAY -> keepDisksAdvice(cluster.down());
+            case MIRRORS_AWAY -> recoverNodesAdvice(cluster, "Read the cause in the log of the mirror’s node.");
             case NOT_SYNCHRONISED -> "Synchronise them, or set ha-sync-mode to automatic.";
             case SYNCING -> "Stop no node until the mirrors are in sync.";
-            case LEADER_UNREACHABLE, LINK_BROKEN -> repairLinks(cluster);
-            case MIRROR_SILENT, NODE_SILENT -> bringBack(cluster, "Wait until the cluster records the node as down.");
+            case LEADER_UNREACHABLE, LINK_BROKEN -> repairLinksAdvice(cluster);
+            case MIRROR_SILENT, NODE_SILENT ->
+                recoverNodesAdvice(cluster, "Wait until the cluster records the node as down.");
             case NOT_REPORTED -> "Finish the upgrade of the nodes.";
-            case NO_SPARE_NODE -> bringBack(cluster, "Add a third node or a witness.");
+            case NO_SPARE_NODE -> recoverNodesAdvice(cluster, "Add a third node or a witness.");
             case ONE_ZONE ->
-                bringBack(
+                recoverNodesAdvice(
                         cluster,
                         "Synchronise a mirror in another zone. If there is none, add a node there, or change the policy.");
             case MAJORITY_IN_ZONE ->
-                bringBack(cluster, "Spread the nodes evenly over three zones. The third may have only a witness.");
-            case QUORUM_IN_ZONE -> bringBack(cluster, "Synchronise or add mirrors in further zones.");
+                recoverNodesAdvice(
+                        cluster, "Spread the nodes evenly over three zones. The third may have only a witness.");
+            case QUORUM_IN_ZONE -> recoverNodesAdvice(cluster, "Synchronise or add mirrors in further zones.");
             case NO_POLICY ->
                 "Mirror them with a policy that has ha-mode. If a queue has a policy, add it there: only one applies.";
             case NO_MIRROR -> "Ask for at least two replicas, on running nodes.";
@@ -94,28 +96,28 @@ public final class Advice {
     }
 
     /** For nodes that may have messages which the leader lacks. */
-    private static String keepDisks(Collection<String> nodes) {
+    private static String keepDisksAdvice(Collection<String> nodes) {
         return "Start " + String.join(" and ", nodes)
                 + (nodes.size() == 1 ? ", and keep its disk." : ", and keep their disks.");
     }
 
-    private static String repairLinks(ClusterState cluster) {
+    private static String repairLinksAdvice(ClusterState cluster) {
         String pairs = cluster.brokenLinks().stream()
                 .map(link -> link.node() + " and " + link.peer())
                 .collect(Collectors.joining(", and between "));
         return "Repair the network between " + (pairs.isEmpty() ? "the nodes" : pairs) + ".";
     }
 
-    private static String bringBack(ClusterState cluster, String otherwise) {
+    private static String recoverNodesAdvice(ClusterState cluster, String fallback) {
         if (!cluster.down().isEmpty()) {
             return "Start " + String.join(" and ", cluster.down()) + ".";
         }
         return cluster.paused().isEmpty()
-                ? otherwise
+                ? fallback
                 : "Check the network and the disk of " + String.join(" and ", cluster.paused()) + ".";
     }
 
-    private static String ofMirrors(QueueSafety safety) {
+    private static String mirrorAdvice(QueueSafety safety) {
         for (ReplicaView mirror : safety.mirrors()) {
             String reason = mirror.reason();
             String node = mirror.node();

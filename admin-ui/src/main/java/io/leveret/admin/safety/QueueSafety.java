@@ -28,7 +28,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     static final String NODE_PAUSED = "node paused";
 
     /** The forecasts assume that a majority is left, which is doubtful with these reasons. */
-    private static final Set<SafetyReason> WITHOUT_FORECAST = Set.of(
+    private static final Set<SafetyReason> REASONS_WITHOUT_FORECAST = Set.of(
             SafetyReason.NO_SPARE_NODE,
             SafetyReason.LINK_BROKEN,
             SafetyReason.LEADER_UNREACHABLE,
@@ -42,19 +42,19 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     /** Judges all queues of a group at once. */
     public static QueueSafety of(QueueGroup group, ClusterState cluster) {
         QueueView queue = group.example();
-        List<ReplicaView> recorded = recorded(queue);
+        List<ReplicaView> reportedReplicas = reportedReplicas(queue);
         return new QueueSafety(
                 queue,
-                cluster.isWell()
-                        ? recorded
-                        : recorded.stream()
-                                .map(replica -> asItIs(replica, cluster))
+                cluster.isHealthy()
+                        ? reportedReplicas
+                        : reportedReplicas.stream()
+                                .map(replica -> withObservedState(replica, cluster))
                                 .toList(),
                 cluster,
                 group.names());
     }
 
-    private static List<ReplicaView> recorded(QueueView queue) {
+    private static List<ReplicaView> reportedReplicas(QueueView queue) {
         ReplicationView replication = queue.replication();
         return replication == null ? List.of() : replication.replicas();
     }
@@ -64,7 +64,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return names.size();
     }
 
-    private static ReplicaView asItIs(ReplicaView replica, ClusterState cluster) {
+    private static ReplicaView withObservedState(ReplicaView replica, ClusterState cluster) {
         String node = replica.node();
         if (cluster.down().contains(node)) {
             ClusterState.Absence absence = cluster.absence(node);
@@ -88,13 +88,13 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         if (!cluster.hasMajority()) {
             return SafetyReason.NO_MAJORITY;
         }
-        SafetyView told = told();
-        SafetyReason reason = told == null ? SafetyReason.NOT_REPORTED : told.knownReason();
-        SafetyReason observed = observed();
+        SafetyView reported = reportedSafety();
+        SafetyReason reason = reported == null ? SafetyReason.NOT_REPORTED : reported.knownReason();
+        SafetyReason observed = observedReason();
         return observed != null && observed.compareTo(reason) < 0 ? observed : reason;
     }
 
-    private @Nullable SafetyReason observed() {
+    private @Nullable SafetyReason observedReason() {
         ReplicaView leader = leader();
         if (leader == null || !leader.isRunning()) {
             return SafetyReason.NO_LEADER;
@@ -103,7 +103,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         } else if (!cluster.alarmed().isEmpty()) {
             return SafetyReason.ALARM;
         }
-        return hasSilentReplica() ? SafetyReason.MIRROR_SILENT : null;
+        return hasUnresponsiveReplica() ? SafetyReason.MIRROR_SILENT : null;
     }
 
     /** Its reason, and {@code MESSAGES_AWAY} as well, which nothing worse may hide. */
@@ -116,24 +116,25 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
      * seconds before the other.
      */
     public boolean hasForecast() {
-        return told() != null
-                && !hasSilentReplica()
+        return reportedSafety() != null
+                && !hasUnresponsiveReplica()
                 && cluster.brokenLinks().isEmpty()
-                && !WITHOUT_FORECAST.contains(reason())
-                && recorded(queue).stream()
-                        .allMatch(each -> each.isRunning() || cluster.down().contains(each.node()));
+                && !REASONS_WITHOUT_FORECAST.contains(reason())
+                && reportedReplicas(queue).stream()
+                        .allMatch(
+                                replica -> replica.isRunning() || cluster.down().contains(replica.node()));
     }
 
-    private boolean hasSilentReplica() {
-        return !cluster.isWell()
-                && recorded(queue).stream()
+    private boolean hasUnresponsiveReplica() {
+        return !cluster.isHealthy()
+                && reportedReplicas(queue).stream()
                         .filter(ReplicaView::isRunning)
                         .map(ReplicaView::node)
                         .anyMatch(node -> cluster.down().contains(node)
                                 || cluster.paused().contains(node));
     }
 
-    private @Nullable SafetyView told() {
+    private @Nullable SafetyView reportedSafety() {
         ReplicationView replication = queue.replication();
         return replication == null ? null : replication.safety();
     }
@@ -152,14 +153,14 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
 
     /** {@code NONE} also if the node has made no forecast. */
     public Effect effectOfLosing(String node) {
-        SafetyView told = told();
-        return told == null ? Effect.NONE : told.effectOfLosing(node);
+        SafetyView reported = reportedSafety();
+        return reported == null ? Effect.NONE : reported.effectOfLosing(node);
     }
 
     /** Whether a mirror stays without the backlog until an operator synchronises it. */
     public boolean needsSync() {
-        SafetyView told = told();
-        return told != null && told.needsSync();
+        SafetyView reported = reportedSafety();
+        return reported != null && reported.needsSync();
     }
 
     /** A node that is down leads nothing. */

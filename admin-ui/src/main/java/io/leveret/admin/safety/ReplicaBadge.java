@@ -21,12 +21,13 @@ public record ReplicaBadge(ReplicaView replica, String shortNode, String kind, S
             case ReplicaView.State.LEADER -> new ReplicaBadge(replica, node, "leader", "leader");
             case ReplicaView.State.IN_SYNC -> new ReplicaBadge(replica, node, "ok", "in sync");
             case ReplicaView.State.SYNCING ->
-                new ReplicaBadge(replica, node, "busy", "syncing" + percent(replica, " "));
+                new ReplicaBadge(replica, node, "busy", "syncing" + formatProgress(replica, " "));
             case ReplicaView.State.PAUSED ->
-                new ReplicaBadge(replica, node, "busy", "paused" + percent(replica, " at "));
-            case ReplicaView.State.LAGGING -> new ReplicaBadge(replica, node, "warn", "lagging" + behind(replica));
+                new ReplicaBadge(replica, node, "busy", "paused" + formatProgress(replica, " at "));
+            case ReplicaView.State.LAGGING -> new ReplicaBadge(replica, node, "warn", "lagging" + formatLag(replica));
             case ReplicaView.State.NOT_SYNCHRONISED -> new ReplicaBadge(replica, node, "warn", "not synchronised");
-            case ReplicaView.State.DOWN -> new ReplicaBadge(replica, node, "bad", "down" + since(replica, clock));
+            case ReplicaView.State.DOWN ->
+                new ReplicaBadge(replica, node, "bad", "down" + formatDowntime(replica, clock));
             case ReplicaView.State.BROKEN -> new ReplicaBadge(replica, node, "bad", "broken");
             case QueueSafety.NODE_PAUSED -> new ReplicaBadge(replica, node, "bad", "paused");
             default -> new ReplicaBadge(replica, node, "", replica.state());
@@ -38,7 +39,7 @@ public record ReplicaBadge(ReplicaView replica, String shortNode, String kind, S
     }
 
     /** The text after the node's name. A mirror in sync has none. */
-    public String shortWords() {
+    public String stateSuffix() {
         return replica.state().equals(ReplicaView.State.IN_SYNC)
                         || replica.state().equals(ReplicaView.State.LEADER)
                 ? ""
@@ -50,26 +51,26 @@ public record ReplicaBadge(ReplicaView replica, String shortNode, String kind, S
         return replica.node() + ": " + words + (reason == null ? "" : ", " + reason);
     }
 
-    private static String percent(ReplicaView replica, String before) {
+    private static String formatProgress(ReplicaView replica, String prefix) {
         ReplicaView.SyncView sync = replica.sync();
         return sync == null || sync.messagesTotal() == 0
                 ? ""
-                : before + sync.messagesDone() * 100 / sync.messagesTotal() + " %";
+                : prefix + sync.messagesDone() * 100 / sync.messagesTotal() + " %";
     }
 
-    private static String behind(ReplicaView replica) {
+    private static String formatLag(ReplicaView replica) {
         return replica.behind() == null ? "" : String.format(Locale.ROOT, " %,d", replica.behind());
     }
 
-    private static String since(ReplicaView replica, Clock clock) {
+    private static String formatDowntime(ReplicaView replica, Clock clock) {
         Long since = replica.downSince();
         if (since == null) {
             return "";
         }
-        Duration down = Duration.ofMillis(Math.max(0, clock.millis() - Objects.requireNonNull(since)));
-        if (down.toMinutes() < 1) {
-            return " " + down.toSeconds() + " s";
+        Duration downtime = Duration.ofMillis(Math.max(0, clock.millis() - Objects.requireNonNull(since)));
+        if (downtime.toMinutes() < 1) {
+            return " " + downtime.toSeconds() + " s";
         }
-        return down.toHours() < 1 ? " " + down.toMinutes() + " min" : " " + down.toHours() + " h";
+        return downtime.toHours() < 1 ? " " + downtime.toMinutes() + " min" : " " + downtime.toHours() + " h";
     }
 }

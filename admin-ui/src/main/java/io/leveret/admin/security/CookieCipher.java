@@ -29,20 +29,21 @@ public final class CookieCipher {
     public CookieCipher(String purpose, String secret) {
         try {
             key = new SecretKeySpec(
-                    MessageDigest.getInstance("SHA-256").digest(bytes("leveret " + purpose + "\n" + secret)), "AES");
+                    MessageDigest.getInstance("SHA-256").digest(utf8("leveret " + purpose + "\n" + secret)), "AES");
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has SHA-256", e);
         }
     }
 
-    public String seal(String text, String owner) {
+    public String encrypt(String text, String owner) {
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
-        try (InputStream packed = new DeflaterInputStream(new ByteArrayInputStream(bytes(text)))) {
-            byte[] sealed = cipher(Cipher.ENCRYPT_MODE, nonce, owner).doFinal(packed.readAllBytes());
-            ByteBuffer all =
-                    ByteBuffer.allocate(NONCE_BYTES + sealed.length).put(nonce).put(sealed);
-            return Base64.getUrlEncoder().withoutPadding().encodeToString(all.array());
+        try (InputStream compressed = new DeflaterInputStream(new ByteArrayInputStream(utf8(text)))) {
+            byte[] ciphertext = newCipher(Cipher.ENCRYPT_MODE, nonce, owner).doFinal(compressed.readAllBytes());
+            ByteBuffer payload = ByteBuffer.allocate(NONCE_BYTES + ciphertext.length)
+                    .put(nonce)
+                    .put(ciphertext);
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(payload.array());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (GeneralSecurityException e) {
@@ -51,30 +52,31 @@ public final class CookieCipher {
     }
 
     /** Empty unless it was sealed with this secret for this owner. */
-    public Optional<String> open(String sealed, String owner) {
+    public Optional<String> decrypt(String ciphertext, String owner) {
         try {
-            byte[] all = Base64.getUrlDecoder().decode(sealed);
-            if (all.length < NONCE_BYTES + TAG_BITS / Byte.SIZE) {
+            byte[] payload = Base64.getUrlDecoder().decode(ciphertext);
+            if (payload.length < NONCE_BYTES + TAG_BITS / Byte.SIZE) {
                 return Optional.empty();
             }
-            byte[] packed = cipher(Cipher.DECRYPT_MODE, all, owner).doFinal(all, NONCE_BYTES, all.length - NONCE_BYTES);
-            try (InputStream text = new InflaterInputStream(new ByteArrayInputStream(packed))) {
+            byte[] compressed = newCipher(Cipher.DECRYPT_MODE, payload, owner)
+                    .doFinal(payload, NONCE_BYTES, payload.length - NONCE_BYTES);
+            try (InputStream text = new InflaterInputStream(new ByteArrayInputStream(compressed))) {
                 return Optional.of(new String(text.readAllBytes(), StandardCharsets.UTF_8));
             }
-        } catch (IllegalArgumentException | GeneralSecurityException | IOException foreign) {
+        } catch (IllegalArgumentException | GeneralSecurityException | IOException e) {
             return Optional.empty();
         }
     }
 
     /** @param nonce its first bytes count */
-    private Cipher cipher(int mode, byte[] nonce, String owner) throws GeneralSecurityException {
+    private Cipher newCipher(int mode, byte[] nonce, String owner) throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce, 0, NONCE_BYTES));
-        cipher.updateAAD(bytes(owner));
+        cipher.updateAAD(utf8(owner));
         return cipher;
     }
 
-    private static byte[] bytes(String text) {
+    private static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 }

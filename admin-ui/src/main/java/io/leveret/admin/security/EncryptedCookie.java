@@ -15,43 +15,43 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class EncryptedCookie<T> {
     /** With the other headers, this fits into HAProxy's default buffer of 16 kB. */
-    static final int CHARS_MAX = 10_000;
+    static final int MAX_CHARS = 10_000;
 
     /** Browsers take 4,096 bytes for a cookie with its name and attributes. */
     private static final int PART_CHARS = 3_400;
 
-    private static final int PARTS_MAX = (CHARS_MAX + PART_CHARS - 1) / PART_CHARS;
+    private static final int MAX_PARTS = (MAX_CHARS + PART_CHARS - 1) / PART_CHARS;
 
     private final String name;
     private final Class<T> type;
-    private final CookieCipher seal;
+    private final CookieCipher cipher;
     private final Clock clock;
 
     public EncryptedCookie(String name, Class<T> type, String secret, Clock clock) {
         this.name = name;
         this.type = type;
-        this.seal = new CookieCipher("cookie", secret);
+        this.cipher = new CookieCipher("cookie", secret);
         this.clock = clock;
     }
 
     /** The number of characters that the value takes. */
-    int length(T value) {
-        return sealed(value, Long.MAX_VALUE).length();
+    int encodedLength(T value) {
+        return encode(value, Long.MAX_VALUE).length();
     }
 
-    private String sealed(T value, long untilMillis) {
-        return seal.seal(
+    private String encode(T value, long expiresAtMillis) {
+        return cipher.encrypt(
                 JsonMapper.shared()
                         .createObjectNode()
-                        .put("until", untilMillis)
+                        .put("until", expiresAtMillis)
                         .set("value", JsonMapper.shared().valueToTree(value))
                         .toString(),
                 name);
     }
 
-    /** @param value at most {@link #CHARS_MAX} long */
-    public void write(T value, long untilMillis, HttpServletRequest request, HttpServletResponse response) {
-        replace(sealed(value, untilMillis), request, response);
+    /** @param value at most {@link #MAX_CHARS} long */
+    public void write(T value, long expiresAtMillis, HttpServletRequest request, HttpServletResponse response) {
+        replace(encode(value, expiresAtMillis), request, response);
     }
 
     public void clear(HttpServletRequest request, HttpServletResponse response) {
@@ -59,11 +59,11 @@ public final class EncryptedCookie<T> {
     }
 
     private void replace(String text, HttpServletRequest request, HttpServletResponse response) {
-        for (int part = 0; part < PARTS_MAX; part++) {
+        for (int part = 0; part < MAX_PARTS; part++) {
             String value = text.substring(
                     Math.min(text.length(), part * PART_CHARS), Math.min(text.length(), (part + 1) * PART_CHARS));
-            if (!value.isEmpty() || WebUtils.getCookie(request, name(part)) != null) {
-                response.addCookie(cookie(name(part), value, request));
+            if (!value.isEmpty() || WebUtils.getCookie(request, partName(part)) != null) {
+                response.addCookie(newCookie(partName(part), value, request));
             }
         }
     }
@@ -71,11 +71,11 @@ public final class EncryptedCookie<T> {
     /** Empty if there is none, if it has expired, or if it is not from an admin of this cluster. */
     public Optional<T> read(HttpServletRequest request) {
         StringBuilder text = new StringBuilder();
-        for (int part = 0; part < PARTS_MAX; part++) {
-            Cookie cookie = WebUtils.getCookie(request, name(part));
+        for (int part = 0; part < MAX_PARTS; part++) {
+            Cookie cookie = WebUtils.getCookie(request, partName(part));
             text.append(cookie == null ? "" : cookie.getValue());
         }
-        return seal.open(text.toString(), name)
+        return cipher.decrypt(text.toString(), name)
                 .<JsonNode>map(json -> JsonMapper.shared().readTree(json))
                 .filter(content -> content.path("until").asLong() > clock.millis())
                 .map(content -> JsonMapper.shared().treeToValue(content.path("value"), type));
@@ -87,12 +87,12 @@ public final class EncryptedCookie<T> {
         return read(request);
     }
 
-    private String name(int part) {
+    private String partName(int part) {
         return part == 0 ? name : name + "-" + part;
     }
 
     /** A cookie for all paths of the admin, which scripts cannot read. An empty value removes it. */
-    public static Cookie cookie(String name, String value, HttpServletRequest request) {
+    public static Cookie newCookie(String name, String value, HttpServletRequest request) {
         Cookie cookie = new Cookie(name, value);
         cookie.setPath(request.getContextPath().isEmpty() ? "/" : request.getContextPath());
         cookie.setMaxAge(value.isEmpty() ? 0 : -1);

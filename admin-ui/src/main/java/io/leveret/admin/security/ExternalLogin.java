@@ -3,7 +3,7 @@ package io.leveret.admin.security;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a browser keeps of a login by LDAP, HTTP or OAuth 2. It gives no rights: {@link ExternalLoginManager#current} asks a node for
+ * What a browser keeps of a login by LDAP, HTTP or OAuth 2. It gives no rights: {@link ExternalLoginManager#currentUser} asks a node for
  * those at each request.
  *
  * @param identity as in {@link SignedInUser}
@@ -32,8 +32,8 @@ public record ExternalLogin(
         }
     }
 
-    ExternalLogin with(Sso other) {
-        return new ExternalLogin(identity, ticket, stamp, untilMillis, other);
+    ExternalLogin withSso(Sso newSso) {
+        return new ExternalLogin(identity, ticket, stamp, untilMillis, newSso);
     }
 
     @Override

@@ -29,19 +29,19 @@ public class ExternalLoginManager {
     private final BrokerQueries queries;
     private final LoginStore store;
     private final LoginSettings settings;
-    private final ObjectProvider<OidcClient> provider;
+    private final ObjectProvider<OidcClient> oidcClient;
     private final Clock clock;
 
     ExternalLoginManager(
             BrokerQueries queries,
             LoginStore store,
             LoginSettings settings,
-            ObjectProvider<OidcClient> provider,
+            ObjectProvider<OidcClient> oidcClient,
             Clock clock) {
         this.queries = queries;
         this.store = store;
         this.settings = settings;
-        this.provider = provider;
+        this.oidcClient = oidcClient;
         this.clock = clock;
     }
 
@@ -51,35 +51,35 @@ public class ExternalLoginManager {
      * @param tokens null after a login with a password
      * @throws LoginFailedException if the user may not use the UI, or if the login does not fit into cookies
      */
-    ExternalLogin of(AuthenticatedUser user, @Nullable Tokens tokens) {
-        return of(user, tokens, clock.millis() + LoginCookie.VALIDITY.toMillis());
+    ExternalLogin createLogin(AuthenticatedUser user, @Nullable Tokens tokens) {
+        return createLogin(user, tokens, clock.millis() + LoginCookie.VALIDITY.toMillis());
     }
 
-    private ExternalLogin of(AuthenticatedUser user, @Nullable Tokens tokens, long untilMillis) {
+    private ExternalLogin createLogin(AuthenticatedUser user, @Nullable Tokens tokens, long untilMillis) {
         AuthenticatedUser.External external = Objects.requireNonNull(user.external());
-        if (!Tag.MANAGEMENT.isGivenBy(user.tags())) {
+        if (!Tag.MANAGEMENT.isGrantedBy(user.tags())) {
             throw new LoginFailedException("The user " + user.name() + " has none of the tags management, policymaker,"
                     + " monitoring, administrator. They come from the backend " + external.backend()
                     + ": see 'leveretctl explain_login'.");
         }
-        ExternalLogin bare = new ExternalLogin(
+        ExternalLogin loginWithoutTokens = new ExternalLogin(
                 SignedInUser.identity(user.name(), external), external.ticket(), user.stamp(), untilMillis, null);
-        return fitting(bare, tokens, renewAt(external.expiresAt()), user.name());
+        return fitToCookies(loginWithoutTokens, tokens, renewAt(external.expiresAt()), user.name());
     }
 
     /** The login with as many of the tokens as fit into cookies. */
-    private ExternalLogin fitting(ExternalLogin login, @Nullable Tokens tokens, long renewAt, String user) {
-        List<ExternalLogin> choices = tokens == null
+    private ExternalLogin fitToCookies(ExternalLogin login, @Nullable Tokens tokens, long renewAt, String user) {
+        List<ExternalLogin> candidates = tokens == null
                 ? List.of(login)
                 : List.of(
-                        login.with(new ExternalLogin.Sso(tokens.refreshToken(), tokens.idToken(), renewAt)),
-                        login.with(new ExternalLogin.Sso(tokens.refreshToken(), null, renewAt)),
-                        login.with(new ExternalLogin.Sso(null, null, renewAt)));
-        return choices.stream()
-                .filter(each -> store.length(each) <= EncryptedCookie.CHARS_MAX)
+                        login.withSso(new ExternalLogin.Sso(tokens.refreshToken(), tokens.idToken(), renewAt)),
+                        login.withSso(new ExternalLogin.Sso(tokens.refreshToken(), null, renewAt)),
+                        login.withSso(new ExternalLogin.Sso(null, null, renewAt)));
+        return candidates.stream()
+                .filter(each -> store.length(each) <= EncryptedCookie.MAX_CHARS)
                 .findFirst()
                 .orElseThrow(() -> new LoginFailedException("The login of " + user + " takes "
-                        + store.length(login) + " characters in cookies, and the limit is " + EncryptedCookie.CHARS_MAX
+                        + store.length(login) + " characters in cookies, and the limit is " + EncryptedCookie.MAX_CHARS
                         + ". Give the user fewer scopes, or use wildcards in them."));
     }
 
@@ -93,13 +93,13 @@ public class ExternalLoginManager {
      * Lets the cluster check the access token, and replaces the browser's login by the new one.
      *
      * @return false if the cluster refuses the token
-     * @throws LoginFailedException as {@link #of}
+     * @throws LoginFailedException as {@link #createLogin}
      */
-    public boolean begin(Tokens tokens, HttpServletRequest request, HttpServletResponse response) {
+    public boolean logIn(Tokens tokens, HttpServletRequest request, HttpServletResponse response) {
         Optional<ExternalLogin> login =
-                check(LoginKind.TOKEN, tokens.accessToken(), request).map(user -> of(user, tokens));
+                authenticate(LoginKind.TOKEN, tokens.accessToken(), request).map(user -> createLogin(user, tokens));
         login.ifPresent(each -> {
-            LoginCookie.forget(request, response);
+            LoginCookie.clear(request, response);
             store.save(each, request, response);
         });
         return login.isPresent();
@@ -110,57 +110,61 @@ public class ExternalLoginManager {
      *
      * @throws ProviderException if the token has expired, and the provider is unavailable. The login goes on when it is back.
      */
-    public Optional<AuthenticatedUser> current(
+    public Optional<AuthenticatedUser> currentUser(
             ExternalLogin login, HttpServletRequest request, HttpServletResponse response) {
-        Optional<Tokens> renewed;
+        Optional<Tokens> renewedTokens;
         try {
-            renewed = renewed(login, request);
-        } catch (ProviderException outage) {
-            return Optional.of(byTicket(login, request).orElseThrow(() -> outage));
+            renewedTokens = renewIfDue(login, request);
+        } catch (ProviderException e) {
+            return Optional.of(authenticateWithTicket(login, request).orElseThrow(() -> e));
         }
-        return renewed.isPresent() ? byTokens(renewed.get(), login, request, response) : byTicket(login, request);
+        return renewedTokens.isPresent()
+                ? authenticateWithTokens(renewedTokens.get(), login, request, response)
+                : authenticateWithTicket(login, request);
     }
 
-    private Optional<AuthenticatedUser> byTicket(ExternalLogin login, HttpServletRequest request) {
-        return check(LoginKind.TICKET, login.ticket(), request)
+    private Optional<AuthenticatedUser> authenticateWithTicket(ExternalLogin login, HttpServletRequest request) {
+        return authenticate(LoginKind.TICKET, login.ticket(), request)
                 .filter(user -> user.stamp().equals(login.stamp()));
     }
 
-    private Optional<AuthenticatedUser> byTokens(
+    private Optional<AuthenticatedUser> authenticateWithTokens(
             Tokens tokens, ExternalLogin login, HttpServletRequest request, HttpServletResponse response) {
         Optional<AuthenticatedUser> user;
         try {
-            user = check(LoginKind.TOKEN, tokens.accessToken(), request);
-        } catch (BrokerUnavailableException | BrokerRefusedException | UnknownOutcomeException unchecked) {
+            user = authenticate(LoginKind.TOKEN, tokens.accessToken(), request);
+        } catch (BrokerUnavailableException | BrokerRefusedException | UnknownOutcomeException e) {
             // The provider may have revoked the old refresh token. A response has room for only one set of these
             // cookies.
             store.save(
-                    fitting(login, tokens, Objects.requireNonNull(login.sso()).renewAtMillis(), login.identity()),
+                    fitToCookies(
+                            login, tokens, Objects.requireNonNull(login.sso()).renewAtMillis(), login.identity()),
                     request,
                     response);
-            throw unchecked;
+            throw e;
         }
         try {
-            user.ifPresent(each -> store.save(of(each, tokens, login.untilMillis()), request, response));
+            user.ifPresent(each -> store.save(createLogin(each, tokens, login.untilMillis()), request, response));
             return user;
-        } catch (LoginFailedException unusable) {
+        } catch (LoginFailedException e) {
             // The next login fails for the same reason, and shows it.
             return Optional.empty();
         }
     }
 
-    private Optional<Tokens> renewed(ExternalLogin login, HttpServletRequest request) {
+    private Optional<Tokens> renewIfDue(ExternalLogin login, HttpServletRequest request) {
         ExternalLogin.Sso sso = login.sso();
         String refreshToken = sso == null ? null : sso.refreshToken();
         if (sso == null || refreshToken == null || clock.millis() < sso.renewAtMillis() || settings.sso() == null) {
             return Optional.empty();
         }
-        return provider.getObject()
-                .renew(login.ticket(), refreshToken, RequestPaths.root(request))
-                .map(fresh -> new Tokens(fresh.accessToken(), fresh.refreshToken(), sso.idToken()));
+        return oidcClient
+                .getObject()
+                .renew(login.ticket(), refreshToken, RequestPaths.baseUrl(request))
+                .map(newTokens -> new Tokens(newTokens.accessToken(), newTokens.refreshToken(), sso.idToken()));
     }
 
-    private Optional<AuthenticatedUser> check(LoginKind kind, String secret, HttpServletRequest request) {
+    private Optional<AuthenticatedUser> authenticate(LoginKind kind, String secret, HttpServletRequest request) {
         return queries.authenticate(kind, new Credentials("", secret, request.getRemoteAddr()));
     }
 }

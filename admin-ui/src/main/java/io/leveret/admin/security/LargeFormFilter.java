@@ -17,13 +17,13 @@ import org.springframework.web.filter.OncePerRequestFilter;
  */
 final class LargeFormFilter extends OncePerRequestFilter {
     /** What a form of unknown length may have: {@code max-request-size} in application.yaml. */
-    private static final long BYTES_MAX = 41 << 20;
+    private static final long MAX_BYTES = 41 << 20;
 
-    private final RequestBodyLimiter memory;
+    private final RequestBodyLimiter bodyLimiter;
     private final RememberMeServices loginCookie;
 
-    LargeFormFilter(RequestBodyLimiter memory, RememberMeServices loginCookie) {
-        this.memory = memory;
+    LargeFormFilter(RequestBodyLimiter bodyLimiter, RememberMeServices loginCookie) {
+        this.bodyLimiter = bodyLimiter;
         this.loginCookie = loginCookie;
     }
 
@@ -31,20 +31,20 @@ final class LargeFormFilter extends OncePerRequestFilter {
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
         boolean isChunked = request.getHeader(HttpHeaders.TRANSFER_ENCODING) != null;
-        long bytes = isChunked ? Math.min(BYTES_MAX, memory.bodyBytesMax()) : request.getContentLengthLong();
-        if (bytes > RequestBodyLimiter.SMALL_BYTES && !isLoggedIn(request, response)) {
+        long bytes = isChunked ? Math.min(MAX_BYTES, bodyLimiter.maxBodyBytes()) : request.getContentLengthLong();
+        if (bytes > RequestBodyLimiter.SMALL_BODY_BYTES && !isLoggedIn(request, response)) {
             refuse(
                     response,
                     isChunked ? 411 : 413,
-                    "without a login a form needs a Content-Length of at most " + RequestBodyLimiter.SMALL_BYTES
+                    "without a login a form needs a Content-Length of at most " + RequestBodyLimiter.SMALL_BODY_BYTES
                             + " bytes. Log in, and send it again");
             return;
         }
-        try (RequestBodyLimiter.Reservation share = memory.share()) {
+        try (RequestBodyLimiter.Reservation reservation = bodyLimiter.newReservation()) {
             try {
-                share.take(bytes);
-            } catch (RequestBodyLimiter.RefusedException refused) {
-                refuse(response, refused.status(), String.valueOf(refused.getMessage()));
+                reservation.reserve(bytes);
+            } catch (RequestBodyLimiter.RefusedException e) {
+                refuse(response, e.status(), String.valueOf(e.getMessage()));
                 return;
             }
             chain.doFilter(request, response);

@@ -27,19 +27,19 @@ final class LoginCookie extends TokenBasedRememberMeServices {
     static final Duration VALIDITY = Duration.ofHours(8);
 
     private static final String NAME = "leveret-login";
-    private static final int UNTIL_THE_BROWSER_CLOSES = -1;
+    private static final int SESSION_COOKIE_MAX_AGE = -1;
 
     LoginCookie(String secret, BrokerQueries queries) {
         super(
                 secret,
-                name -> queries.rights(name)
+                name -> queries.findPermissions(name)
                         .map(user -> new Account(SignedInUser.of(user, queries)))
                         .orElseThrow(() -> new UsernameNotFoundException("there is no such user")));
         setAlwaysRemember(true);
         setCookieName(NAME);
         setTokenValiditySeconds((int) VALIDITY.toSeconds());
         setCookieCustomizer(cookie -> {
-            cookie.setMaxAge(UNTIL_THE_BROWSER_CLOSES);
+            cookie.setMaxAge(SESSION_COOKIE_MAX_AGE);
             cookie.setAttribute("SameSite", "Lax");
         });
     }
@@ -55,10 +55,11 @@ final class LoginCookie extends TokenBasedRememberMeServices {
     }
 
     /** Removes an internal user's login from the browser. Its session may be at another admin, which this one cannot end. */
-    static void forget(HttpServletRequest request, HttpServletResponse response) {
-        response.addCookie(EncryptedCookie.cookie(NAME, "", request));
+    static void clear(HttpServletRequest request, HttpServletResponse response) {
+        response.addCookie(EncryptedCookie.newCookie(NAME, "", request));
         ServletContext context = request.getServletContext();
-        Cookie session = EncryptedCookie.cookie(context.getSessionCookieConfig().getName(), "", request);
+        Cookie session =
+                EncryptedCookie.newCookie(context.getSessionCookieConfig().getName(), "", request);
         // Tomcat does not know a prefix that a proxy has removed.
         session.setPath(context.getContextPath().isEmpty() ? "/" : context.getContextPath());
         response.addCookie(session);
@@ -70,13 +71,13 @@ final class LoginCookie extends TokenBasedRememberMeServices {
         if (login.getPrincipal() instanceof SignedInUser) {
             super.onLoginSuccess(request, response, login);
         } else {
-            forget(request, response);
+            clear(request, response);
         }
     }
 
     @Override
     public void logout(HttpServletRequest request, HttpServletResponse response, @Nullable Authentication login) {
-        forget(request, response);
+        clear(request, response);
     }
 
     @Override

@@ -13,20 +13,21 @@ import org.springframework.stereotype.Component;
 @Component
 public class LoginFailureCookie {
     private static final Duration VALIDITY = Duration.ofMinutes(5);
-    private static final int CHARS_MAX = 600;
+    private static final int MAX_CHARS = 600;
 
     private final EncryptedCookie<String> cookie;
     private final Clock clock;
 
-    LoginFailureCookie(ClusterSettings cluster, Clock clock) {
-        this.cookie = new EncryptedCookie<>("leveret-failure", String.class, cluster.sharedSecret(), clock);
+    LoginFailureCookie(ClusterSettings clusterSettings, Clock clock) {
+        this.cookie = new EncryptedCookie<>("leveret-failure", String.class, clusterSettings.sharedSecret(), clock);
         this.clock = clock;
     }
 
     /** Redirects to the login page, which shows the sentence. */
-    public void show(String sentence, HttpServletRequest request, HttpServletResponse response) throws IOException {
-        String cut = sentence.length() > CHARS_MAX ? sentence.substring(0, CHARS_MAX) + "…" : sentence;
-        cookie.write(cut, clock.millis() + VALIDITY.toMillis(), request, response);
+    public void redirectWithError(String message, HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        String truncated = message.length() > MAX_CHARS ? message.substring(0, MAX_CHARS) + "…" : message;
+        cookie.write(truncated, clock.millis() + VALIDITY.toMillis(), request, response);
         response.sendRedirect(request.getContextPath() + "/login?error=reason");
     }
 

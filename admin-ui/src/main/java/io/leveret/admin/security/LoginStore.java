@@ -21,8 +21,8 @@ import org.springframework.stereotype.Component;
 class LoginStore extends HttpSessionSecurityContextRepository {
     private final EncryptedCookie<ExternalLogin> cookie;
 
-    LoginStore(ClusterSettings cluster, Clock clock) {
-        cookie = new EncryptedCookie<>("leveret-ticket", ExternalLogin.class, cluster.sharedSecret(), clock);
+    LoginStore(ClusterSettings clusterSettings, Clock clock) {
+        cookie = new EncryptedCookie<>("leveret-ticket", ExternalLogin.class, clusterSettings.sharedSecret(), clock);
     }
 
     private record LoadedContext(SecurityContext context) implements DeferredSecurityContext {
@@ -67,6 +67,6 @@ class LoginStore extends HttpSessionSecurityContextRepository {
 
     /** The characters that the login takes in cookies. */
     int length(ExternalLogin login) {
-        return cookie.length(login);
+        return cookie.encodedLength(login);
     }
 }

@@ -18,35 +18,36 @@ import org.springframework.web.util.HtmlUtils;
 @Component
 class LogoutRedirectHandler implements LogoutSuccessHandler {
     private final LoginSettings settings;
-    private final ObjectProvider<OidcClient> provider;
+    private final ObjectProvider<OidcClient> oidcClient;
 
-    LogoutRedirectHandler(LoginSettings settings, ObjectProvider<OidcClient> provider) {
+    LogoutRedirectHandler(LoginSettings settings, ObjectProvider<OidcClient> oidcClient) {
         this.settings = settings;
-        this.provider = provider;
+        this.oidcClient = oidcClient;
     }
 
     @Override
     public void onLogoutSuccess(
-            HttpServletRequest request, HttpServletResponse response, @Nullable Authentication ended)
+            HttpServletRequest request, HttpServletResponse response, @Nullable Authentication authentication)
             throws IOException {
-        ExternalLogin.Sso sso =
-                ended != null && ended.getPrincipal() instanceof ExternalLogin login ? login.sso() : null;
+        ExternalLogin.Sso sso = authentication != null && authentication.getPrincipal() instanceof ExternalLogin login
+                ? login.sso()
+                : null;
         try {
             Optional<String> url = sso == null || settings.sso() == null
                     ? Optional.empty()
-                    : provider.getObject().logoutUrl(sso.idToken(), RequestPaths.root(request) + "/");
+                    : oidcClient.getObject().logoutUrl(sso.idToken(), RequestPaths.baseUrl(request) + "/");
             if (url.isPresent()) {
-                leaveFor(url.get(), response);
+                redirectByRefresh(url.get(), response);
             } else {
                 response.sendRedirect(request.getContextPath() + "/login?out");
             }
-        } catch (ProviderException unreachable) {
+        } catch (ProviderException e) {
             response.sendRedirect(request.getContextPath() + "/login?out=here");
         }
     }
 
     /** Browsers apply {@code form-action 'self'} to every redirect after a form, but not to a refresh. */
-    private static void leaveFor(String url, HttpServletResponse response) throws IOException {
+    private static void redirectByRefresh(String url, HttpServletResponse response) throws IOException {
         response.setHeader("Refresh", "0; url=" + url);
         response.setContentType(MediaType.TEXT_HTML_VALUE);
         response.getWriter()

@@ -19,39 +19,42 @@ import org.springframework.stereotype.Component;
 @Component
 class PasswordAuthenticationProvider implements AuthenticationProvider {
     private final BrokerQueries queries;
-    private final ExternalLoginManager external;
+    private final ExternalLoginManager externalLogins;
     private final LoginSettings settings;
 
-    PasswordAuthenticationProvider(BrokerQueries queries, ExternalLoginManager external, LoginSettings settings) {
+    PasswordAuthenticationProvider(BrokerQueries queries, ExternalLoginManager externalLogins, LoginSettings settings) {
         this.queries = queries;
-        this.external = external;
+        this.externalLogins = externalLogins;
         this.settings = settings;
     }
 
     @Override
-    public Authentication authenticate(Authentication given) {
+    public Authentication authenticate(Authentication authentication) {
         if (!settings.hasPasswordForm()) {
             throw new LoginFailedException("Logins with a password are disabled.");
         }
-        AuthenticatedUser answer = checked(given);
-        if (answer.external() != null) {
-            return LoginStore.authentication(external.of(answer, null));
+        AuthenticatedUser authenticatedUser = verifyPassword(authentication);
+        if (authenticatedUser.external() != null) {
+            return LoginStore.authentication(externalLogins.createLogin(authenticatedUser, null));
         }
-        SignedInUser user = SignedInUser.of(answer, queries);
+        SignedInUser user = SignedInUser.of(authenticatedUser, queries);
         if (!user.has(Tag.MANAGEMENT)) {
             throw new InsufficientAuthenticationException("The user has no tag for the management UI.");
         }
         return UsernamePasswordAuthenticationToken.authenticated(user, null, List.of());
     }
 
-    private AuthenticatedUser checked(Authentication given) {
-        String peer = given.getDetails() instanceof WebAuthenticationDetails details ? details.getRemoteAddress() : "";
-        Credentials credentials = new Credentials(given.getName(), String.valueOf(given.getCredentials()), peer);
+    private AuthenticatedUser verifyPassword(Authentication authentication) {
+        String peer = authentication.getDetails() instanceof WebAuthenticationDetails details
+                ? details.getRemoteAddress()
+                : "";
+        Credentials credentials =
+                new Credentials(authentication.getName(), String.valueOf(authentication.getCredentials()), peer);
         try {
             return queries.authenticate(LoginKind.PASSWORD, credentials)
                     .orElseThrow(() -> new BadCredentialsException("The user name or the password is wrong."));
-        } catch (BrokerUnavailableException | BrokerRefusedException unknown) {
-            throw LoginFailedException.unchecked(unknown);
+        } catch (BrokerUnavailableException | BrokerRefusedException e) {
+            throw LoginFailedException.unverifiable(e);
         }
     }
 

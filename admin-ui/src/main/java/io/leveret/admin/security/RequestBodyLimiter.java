@@ -10,37 +10,37 @@ import java.util.concurrent.TimeUnit;
  */
 public final class RequestBodyLimiter {
     /** A body up to this size needs no reservation. A login form is far smaller. */
-    public static final int SMALL_BYTES = 16 << 10;
+    public static final int SMALL_BODY_BYTES = 16 << 10;
 
     /** A body is there as bytes, as text, as values, and as the request to a node. Some of these are built by doubling. */
-    private static final int COPIES = 8;
+    private static final int COPY_FACTOR = 8;
     /** Many small JSON values take this multiple of their text. */
-    private static final int VALUE_GROWTH = 30;
+    private static final int PARSE_EXPANSION_FACTOR = 30;
     /** The number of values in a body is limited. */
-    private static final long VALUES_BYTES_MAX = 100 << 20;
+    private static final long MAX_PARSED_BYTES = 100 << 20;
 
     private static final int KIB = 1024;
 
     private final long heapBytes;
-    private final Duration patience;
-    private final int allKib;
+    private final Duration acquireTimeout;
+    private final int totalKib;
     private final Semaphore freeKib;
 
-    /** @param patience how long a request waits for others to end */
-    public RequestBodyLimiter(long heapBytes, Duration patience) {
+    /** @param acquireTimeout how long a request waits for others to end */
+    public RequestBodyLimiter(long heapBytes, Duration acquireTimeout) {
         this.heapBytes = heapBytes;
-        this.patience = patience;
-        this.allKib = (int) Math.min(Integer.MAX_VALUE, heapBytes / 2 / KIB);
-        this.freeKib = new Semaphore(allKib, true);
+        this.acquireTimeout = acquireTimeout;
+        this.totalKib = (int) Math.min(Integer.MAX_VALUE, heapBytes / 2 / KIB);
+        this.freeKib = new Semaphore(totalKib, true);
     }
 
     /** The largest body that fits into the heap, when no other is read beside it. */
-    public long bodyBytesMax() {
-        return heapBytes / COPIES;
+    public long maxBodyBytes() {
+        return heapBytes / COPY_FACTOR;
     }
 
     /** The part of one request, which is returned when it closes. */
-    public Reservation share() {
+    public Reservation newReservation() {
         return new Reservation();
     }
 
@@ -60,32 +60,32 @@ public final class RequestBodyLimiter {
 
     /** One thread. */
     public final class Reservation implements AutoCloseable {
-        private int kib;
+        private int reservedKib;
 
         /** Reserves memory for the body, unless it is small or has its memory. @throws RefusedException if there is none */
-        public void take(long bytes) {
-            if (bytes <= SMALL_BYTES || kib > 0) {
+        public void reserve(long bytes) {
+            if (bytes <= SMALL_BODY_BYTES || reservedKib > 0) {
                 return;
             }
-            if (bytes > bodyBytesMax()) {
+            if (bytes > maxBodyBytes()) {
                 throw new RefusedException(
                         413,
-                        "the request body needs an admin with a heap of " + ((bytes * COPIES) >> 20)
+                        "the request body needs an admin with a heap of " + ((bytes * COPY_FACTOR) >> 20)
                                 + " MiB, and this one has " + (heapBytes >> 20)
                                 + ". Send it in parts, or raise -Xmx in LEVERET_ADMIN_JAVA_OPTS");
             }
-            int wanted =
-                    (int) Math.min(allKib, (bytes * COPIES + Math.min(bytes * VALUE_GROWTH, VALUES_BYTES_MAX)) / KIB);
-            if (!acquire(wanted)) {
+            int requiredKib = (int) Math.min(
+                    totalKib, (bytes * COPY_FACTOR + Math.min(bytes * PARSE_EXPANSION_FACTOR, MAX_PARSED_BYTES)) / KIB);
+            if (!acquire(requiredKib)) {
                 throw new RefusedException(503, "too many large requests are in progress. Try again later");
             }
-            kib = wanted;
+            reservedKib = requiredKib;
         }
 
-        private boolean acquire(int wanted) {
+        private boolean acquire(int requiredKib) {
             try {
-                return freeKib.tryAcquire(wanted, patience.toNanos(), TimeUnit.NANOSECONDS);
-            } catch (InterruptedException stopping) {
+                return freeKib.tryAcquire(requiredKib, acquireTimeout.toNanos(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return false;
             }
@@ -93,8 +93,8 @@ public final class RequestBodyLimiter {
 
         @Override
         public void close() {
-            freeKib.release(kib);
-            kib = 0;
+            freeKib.release(reservedKib);
+            reservedKib = 0;
         }
     }
 }

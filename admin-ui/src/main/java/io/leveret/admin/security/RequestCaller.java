@@ -14,22 +14,22 @@ import org.springframework.web.context.request.ServletRequestAttributes;
 class RequestCaller implements Caller {
     @Override
     public String name() {
-        return ofUser(SignedInUser::name);
+        return userAttribute(SignedInUser::name);
     }
 
     @Override
     public String identity() {
         // The result of a form is read before a node has checked the login.
-        return principal() instanceof ExternalLogin login ? login.identity() : ofUser(SignedInUser::identity);
+        return principal() instanceof ExternalLogin login ? login.identity() : userAttribute(SignedInUser::identity);
     }
 
     @Override
     public String credential() {
-        return ofUser(SignedInUser::credential);
+        return userAttribute(SignedInUser::credential);
     }
 
-    private static String ofUser(Function<SignedInUser, String> text) {
-        return principal() instanceof SignedInUser user ? text.apply(user) : "";
+    private static String userAttribute(Function<SignedInUser, String> getter) {
+        return principal() instanceof SignedInUser user ? getter.apply(user) : "";
     }
 
     private static @Nullable Object principal() {

@@ -14,7 +14,7 @@ public final class RequestPaths {
     private RequestPaths() {}
 
     /** The URL under which the browser reaches the admin, without a slash at its end. A proxy must pass the host on. */
-    public static String root(HttpServletRequest request) {
+    public static String baseUrl(HttpServletRequest request) {
         return (request.isSecure() ? "https://" : "http://")
                 + Objects.requireNonNullElse(request.getHeader(HttpHeaders.HOST), request.getServerName())
                 + request.getContextPath();

@@ -15,35 +15,35 @@ import org.springframework.security.web.util.matcher.MediaTypeRequestMatcher;
 /** Remembers the page that a browser has asked for in a cookie, to show it after the login. */
 public final class SavedRequestCookie {
     /** A longer one would not fit into a cookie. */
-    private static final int URL_MAX = 2_000;
+    private static final int MAX_URL = 2_000;
 
     /** With all slashes after it, because a path that begins with two would lead to another host. */
     private static final Pattern ORIGIN = Pattern.compile("^[^/]*/*[^/]*[/\\\\]*");
 
-    static final RequestCache CACHE = cache();
+    static final RequestCache CACHE = createCache();
 
     private SavedRequestCookie() {}
 
-    private static RequestCache cache() {
+    private static RequestCache createCache() {
         CookieRequestCache cache = new CookieRequestCache();
-        MediaTypeRequestMatcher isPage = new MediaTypeRequestMatcher(MediaType.TEXT_HTML);
-        isPage.setIgnoredMediaTypes(Set.of(MediaType.ALL));
+        MediaTypeRequestMatcher htmlMatcher = new MediaTypeRequestMatcher(MediaType.TEXT_HTML);
+        htmlMatcher.setIgnoredMediaTypes(Set.of(MediaType.ALL));
         cache.setRequestMatcher(request -> request.getMethod().equals("GET")
-                && isPage.matches(request)
-                && UrlUtils.buildFullRequestUrl(request).length() <= URL_MAX);
+                && htmlMatcher.matches(request)
+                && UrlUtils.buildFullRequestUrl(request).length() <= MAX_URL);
         return cache;
     }
 
-    public static void remember(HttpServletRequest request, HttpServletResponse response) {
+    public static void save(HttpServletRequest request, HttpServletResponse response) {
         CACHE.saveRequest(request, response);
     }
 
     /** The remembered address has the scheme and host that the admin saw. Behind a proxy, only its path is the browser's. */
     public static void redirect(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        SavedRequest wanted = CACHE.getRequest(request, response);
+        SavedRequest savedRequest = CACHE.getRequest(request, response);
         response.sendRedirect(
-                wanted == null
+                savedRequest == null
                         ? request.getContextPath() + "/"
-                        : ORIGIN.matcher(wanted.getRedirectUrl()).replaceFirst("/"));
+                        : ORIGIN.matcher(savedRequest.getRedirectUrl()).replaceFirst("/"));
     }
 }

@@ -37,17 +37,17 @@ class SecurityConfig {
     static final String CONTENT_POLICY =
             "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'";
 
-    private static final int SESSIONS_MAX = 10_000;
-    private static final Duration BODY_PATIENCE = Duration.ofSeconds(10);
+    private static final int MAX_SESSIONS = 10_000;
+    private static final Duration BODY_MEMORY_TIMEOUT = Duration.ofSeconds(10);
 
     @Bean
     RequestBodyLimiter bodyMemory() {
-        return new RequestBodyLimiter(Runtime.getRuntime().maxMemory(), BODY_PATIENCE);
+        return new RequestBodyLimiter(Runtime.getRuntime().maxMemory(), BODY_MEMORY_TIMEOUT);
     }
 
     @Bean
     HttpSessionListener sessionLimit() {
-        return new SessionLimiter(SESSIONS_MAX);
+        return new SessionLimiter(MAX_SESSIONS);
     }
 
     @Bean
@@ -59,9 +59,9 @@ class SecurityConfig {
     @Order(1)
     SecurityFilterChain api(HttpSecurity http) throws Exception {
         http.securityMatcher("/api", "/api/**", "/actuator/**", "/metrics")
-                .authorizeHttpRequests(all -> all.anyRequest().permitAll())
+                .authorizeHttpRequests(requests -> requests.anyRequest().permitAll())
                 .csrf(AbstractHttpConfigurer::disable)
-                .headers(SecurityConfig::leaveHstsToProxy)
+                .headers(SecurityConfig::configureHsts)
                 .requestCache(AbstractHttpConfigurer::disable)
                 .sessionManagement(session -> session.sessionCreationPolicy(SessionCreationPolicy.STATELESS));
         return http.build();
@@ -74,8 +74,8 @@ class SecurityConfig {
             LoginStore store,
             LoginCookie loginCookie,
             LoginFailureCookie failures,
-            LogoutRedirectHandler logout,
-            RequestBodyLimiter memory)
+            LogoutRedirectHandler logoutHandler,
+            RequestBodyLimiter bodyLimiter)
             throws Exception {
         http.authorizeHttpRequests(paths -> paths.requestMatchers(
                                 "/login",
@@ -91,42 +91,43 @@ class SecurityConfig {
                         .anyRequest()
                         .authenticated())
                 .securityContext(context -> context.securityContextRepository(store))
-                .addFilterBefore(new LargeFormFilter(memory, loginCookie), CsrfFilter.class)
+                .addFilterBefore(new LargeFormFilter(bodyLimiter, loginCookie), CsrfFilter.class)
                 // There is no session before a login, so that strangers take no memory.
                 .requestCache(cache -> cache.requestCache(SavedRequestCookie.CACHE))
                 .formLogin(form -> form.loginPage("/login")
                         .successHandler((request, response, login) -> SavedRequestCookie.redirect(request, response))
-                        .failureHandler((request, response, why) -> refuse(request, response, why, failures)))
+                        .failureHandler(
+                                (request, response, error) -> onLoginFailure(request, response, error, failures)))
                 .rememberMe(login -> login.rememberMeServices(loginCookie))
-                .csrf(SecurityConfig::keepTokenInCookie)
-                .logout(out -> out.logoutSuccessHandler(logout))
-                .headers(SecurityConfig::leaveHstsToProxy)
+                .csrf(SecurityConfig::storeCsrfTokenInCookie)
+                .logout(logoutConfigurer -> logoutConfigurer.logoutSuccessHandler(logoutHandler))
+                .headers(SecurityConfig::configureHsts)
                 .headers(headers -> headers.contentSecurityPolicy(policy -> policy.policyDirectives(CONTENT_POLICY)));
         return http.build();
     }
 
     /** The header binds a whole host and its subdomains for a year. So the admin sends it only over TLS of its own. */
-    private static void leaveHstsToProxy(HeadersConfigurer<HttpSecurity> headers) {
+    private static void configureHsts(HeadersConfigurer<HttpSecurity> headers) {
         headers.httpStrictTransportSecurity(
                 hsts -> hsts.requestMatcher(request -> request.getScheme().equals("https")));
     }
 
-    private static void refuse(
+    private static void onLoginFailure(
             HttpServletRequest request,
             HttpServletResponse response,
-            AuthenticationException why,
+            AuthenticationException error,
             LoginFailureCookie failures)
             throws IOException {
-        if (why instanceof LoginFailedException) {
-            failures.show(String.valueOf(why.getMessage()), request, response);
+        if (error instanceof LoginFailedException) {
+            failures.redirectWithError(String.valueOf(error.getMessage()), request, response);
             return;
         }
-        boolean isUntagged = why instanceof InsufficientAuthenticationException;
-        response.sendRedirect(request.getContextPath() + (isUntagged ? "/login?error=tags" : "/login?error"));
+        boolean lacksTag = error instanceof InsufficientAuthenticationException;
+        response.sendRedirect(request.getContextPath() + (lacksTag ? "/login?error=tags" : "/login?error"));
     }
 
     /** One admin may show a form, and another one receive it. So the token of forms is not in the session. */
-    private static void keepTokenInCookie(CsrfConfigurer<HttpSecurity> csrf) {
+    private static void storeCsrfTokenInCookie(CsrfConfigurer<HttpSecurity> csrf) {
         CookieCsrfTokenRepository tokens = new CookieCsrfTokenRepository();
         tokens.setCookieName("leveret-form");
         tokens.setCookieCustomizer(cookie -> cookie.sameSite("Lax"));

@@ -13,30 +13,30 @@ import org.jspecify.annotations.Nullable;
  * choices such as columns. Tomcat's own limit would refuse new logins instead. Any thread.
  */
 final class SessionLimiter implements HttpSessionListener {
-    private final int sessionsMax;
+    private final int maxSessions;
     private final Set<HttpSession> sessions = Collections.synchronizedSet(new LinkedHashSet<>());
 
-    SessionLimiter(int sessionsMax) {
-        this.sessionsMax = sessionsMax;
+    SessionLimiter(int maxSessions) {
+        this.maxSessions = maxSessions;
     }
 
     @Override
     public void sessionCreated(HttpSessionEvent event) {
         sessions.add(event.getSession());
-        HttpSession oldest = takeSurplus();
+        HttpSession oldest = evictOldestIfOverLimit();
         if (oldest != null) {
             try {
                 oldest.invalidate();
-            } catch (IllegalStateException endedMeanwhile) {
+            } catch (IllegalStateException e) {
                 // Its user has logged out, or its time is over.
             }
         }
     }
 
-    private @Nullable HttpSession takeSurplus() {
+    private @Nullable HttpSession evictOldestIfOverLimit() {
         synchronized (sessions) {
             HttpSession oldest =
-                    sessions.size() > sessionsMax ? sessions.iterator().next() : null;
+                    sessions.size() > maxSessions ? sessions.iterator().next() : null;
             sessions.remove(oldest);
             return oldest;
         }

@@ -31,7 +31,7 @@ public record SignedInUser(
         AuthenticatedUser.External external = user.external();
         boolean hasNamesake = external != null
                 && !external.backend().contains(INTERNAL)
-                && !Tag.ADMINISTRATOR.isGivenBy(user.tags())
+                && !Tag.ADMINISTRATOR.isGrantedBy(user.tags())
                 && queries.find(ControlPath.of("users", user.name()), Object.class)
                         .isPresent();
         return new SignedInUser(
@@ -67,7 +67,7 @@ public record SignedInUser(
     }
 
     public boolean has(Tag tag) {
-        return tag.isGivenBy(tags);
+        return tag.isGrantedBy(tags);
     }
 
     public boolean isAdministrator() {

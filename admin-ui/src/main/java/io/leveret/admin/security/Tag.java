@@ -13,21 +13,21 @@ public enum Tag {
     /** May do everything. */
     ADMINISTRATOR("administrator");
 
-    private final String word;
+    private final String tagName;
 
-    Tag(String word) {
-        this.word = word;
+    Tag(String tagName) {
+        this.tagName = tagName;
     }
 
     /** Every tag but management implies management; administrator implies all. */
-    boolean isGivenBy(List<String> tags) {
-        return tags.contains(word)
-                || tags.contains(ADMINISTRATOR.word)
-                || (this == MANAGEMENT && (tags.contains(MONITORING.word) || tags.contains(POLICYMAKER.word)));
+    boolean isGrantedBy(List<String> tags) {
+        return tags.contains(tagName)
+                || tags.contains(ADMINISTRATOR.tagName)
+                || (this == MANAGEMENT && (tags.contains(MONITORING.tagName) || tags.contains(POLICYMAKER.tagName)));
     }
 
     /** As written in a user's tags. */
     public String word() {
-        return word;
+        return tagName;
     }
 }

@@ -34,7 +34,7 @@ class ShovelApi {
     @RequiresTag(Tag.MONITORING)
     Object shovels(HttpServletRequest request, SignedInUser user) {
         List<ShovelView> shovels = queries.list(ControlPath.of("shovels"), ShovelView.class);
-        return ListQuery.of(request).apply(VhostFilter.in(shovels, ShovelView::vhost, user::maySee));
+        return ListQuery.of(request).apply(VhostFilter.filter(shovels, ShovelView::vhost, user::maySee));
     }
 
     @GetMapping("/shovels/{vhost}")
@@ -46,8 +46,8 @@ class ShovelApi {
     @GetMapping("/shovels/vhost/{vhost}/{name}")
     @RequiresTag(Tag.MONITORING)
     Object shovel(@PathVariable String vhost, @PathVariable String name) {
-        return ApiException.found(queries.list(ControlPath.of("shovels", vhost), ShovelView.class).stream()
-                .filter(each -> each.name().equals(name))
+        return ApiException.orNotFound(queries.list(ControlPath.of("shovels", vhost), ShovelView.class).stream()
+                .filter(shovel -> shovel.name().equals(name))
                 .findFirst());
     }
 

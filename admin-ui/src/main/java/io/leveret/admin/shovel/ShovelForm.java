@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 public record ShovelForm(@Nullable String vhost, String name, Map<String, Object> stored) {
     static final ShovelForm NEW = new ShovelForm(null, "", Map.of());
 
-    private static final String HIDDEN = "*****";
-    private static final List<String> URIS = List.of("src-uri", "dest-uri");
+    private static final String PASSWORD_MASK = "*****";
+    private static final List<String> URI_KEYS = List.of("src-uri", "dest-uri");
     /** Each has a former name without its prefix. */
-    private static final List<String> NUMBERS = List.of("src-prefetch-count", "src-delete-after");
+    private static final List<String> NUMERIC_KEYS = List.of("src-prefetch-count", "src-delete-after");
 
-    private static final List<String> TEXTS = List.of(
+    private static final List<String> STRING_KEYS = List.of(
             "src-queue",
             "src-exchange",
             "src-exchange-key",
@@ -29,18 +29,19 @@ public record ShovelForm(@Nullable String vhost, String name, Map<String, Object
             "dest-exchange-key",
             "ack-mode");
 
-    private static String former(String key) {
-        return NUMBERS.contains(key) ? key.substring("src-".length()) : key;
+    private static String legacyKey(String key) {
+        return NUMERIC_KEYS.contains(key) ? key.substring("src-".length()) : key;
     }
 
     /** The text of a field. Several URIs are separated by spaces. */
     public String field(String key) {
-        Object value = stored.getOrDefault(key, stored.getOrDefault(former(key), URIS.contains(key) ? "amqp://" : ""));
-        String text = String.join(" ", texts(value));
-        return URIS.contains(key) ? UriPasswords.hiddenIn(text, HIDDEN) : text;
+        Object value =
+                stored.getOrDefault(key, stored.getOrDefault(legacyKey(key), URI_KEYS.contains(key) ? "amqp://" : ""));
+        String text = String.join(" ", toStrings(value));
+        return URI_KEYS.contains(key) ? UriPasswords.hiddenIn(text, PASSWORD_MASK) : text;
     }
 
-    private static List<String> texts(Object value) {
+    private static List<String> toStrings(Object value) {
         return (value instanceof List<?> list ? list : List.of(value))
                 .stream().map(String::valueOf).toList();
     }
@@ -50,28 +51,31 @@ public record ShovelForm(@Nullable String vhost, String name, Map<String, Object
      *
      * @throws IllegalArgumentException if a changed URI still has the stand-in for its password
      */
-    Map<String, Object> with(Map<String, String> fields) {
+    Map<String, Object> merge(Map<String, String> fields) {
         Map<String, Object> definition = new LinkedHashMap<>(stored);
-        for (String key : Stream.of(URIS, TEXTS, NUMBERS).flatMap(List::stream).toList()) {
+        for (String key : Stream.of(URI_KEYS, STRING_KEYS, NUMERIC_KEYS)
+                .flatMap(List::stream)
+                .toList()) {
             String text = fields.getOrDefault(key, "").strip();
             // An empty key is not the same as none, and the form cannot show the difference.
             if (stored.containsKey(key) && text.equals(field(key).strip())) {
                 continue;
             }
             definition.remove(key);
-            definition.remove(former(key));
+            definition.remove(legacyKey(key));
             if (!text.isEmpty()) {
-                definition.put(key, value(key, text));
+                definition.put(key, parseValue(key, text));
             }
         }
         return definition;
     }
 
-    private static Object value(String key, String text) {
-        if (!URIS.contains(key)) {
-            return NUMBERS.contains(key) && text.matches("[0-9]{1,18}") ? (Object) Long.valueOf(text) : text;
-        } else if (text.contains(HIDDEN)) {
-            throw new IllegalArgumentException("A changed URI needs its password again, in place of " + HIDDEN + ".");
+    private static Object parseValue(String key, String text) {
+        if (!URI_KEYS.contains(key)) {
+            return NUMERIC_KEYS.contains(key) && text.matches("[0-9]{1,18}") ? (Object) Long.valueOf(text) : text;
+        } else if (text.contains(PASSWORD_MASK)) {
+            throw new IllegalArgumentException(
+                    "A changed URI needs its password again, in place of " + PASSWORD_MASK + ".");
         }
         List<String> uris = List.of(text.split("\\s+"));
         return uris.size() == 1 ? text : uris;

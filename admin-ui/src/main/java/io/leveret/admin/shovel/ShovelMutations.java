@@ -18,7 +18,7 @@ final class ShovelMutations {
     }
 
     static Mutation restart(String vhost, String name) {
-        return Mutation.act(
+        return Mutation.action(
                 "restart",
                 new Mutation.Subject(COMPONENT, vhost, name, path(vhost, name)),
                 "POST",

@@ -45,26 +45,27 @@ class ShovelPages {
             @ModelAttribute("frame") PageFrame frame,
             Model model) {
         if (edit != null) {
-            NoAccessException.unlessPolicies(frame.user(), vhost);
+            NoAccessException.requirePolicyAccess(frame.user(), vhost);
         }
-        model.addAttribute("form", edit == null ? ShovelForm.NEW : new ShovelForm(vhost, edit, stored(vhost, edit)));
+        model.addAttribute(
+                "form", edit == null ? ShovelForm.NEW : new ShovelForm(vhost, edit, fetchDefinition(vhost, edit)));
         model.addAttribute(
                 "rows",
                 queries.list(ControlPath.of("shovels"), ShovelView.class).stream()
-                        .filter(each -> frame.shows(each.vhost()))
-                        .map(each -> new ShovelRow(each, frame.cluster()))
+                        .filter(shovel -> frame.shows(shovel.vhost()))
+                        .map(shovel -> new ShovelRow(shovel, frame.cluster()))
                         .toList());
         return "shovel/list";
     }
 
     @PostMapping("/shovels")
     @RequiresTag(Tag.POLICYMAKER)
-    String change(
+    String submit(
             @RequestParam Map<String, String> fields,
             @RequestParam String vhost,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
-        NoAccessException.unlessPolicies(frame.user(), vhost);
+        NoAccessException.requirePolicyAccess(frame.user(), vhost);
         String name = fields.getOrDefault("name", "");
         try {
             switch (fields.getOrDefault("do", "")) {
@@ -75,32 +76,32 @@ class ShovelPages {
                                             + "To stop it for a while, pause it.",
                                     "Delete shovel",
                                     "/shovels")
-                            .askUnlessConfirmed(fields);
+                            .requireConfirmed(fields);
                     commands.apply(ShovelMutations.delete(vhost, name));
-                    done(flash, name, "is deleted");
+                    flashSuccess(flash, name, "is deleted");
                 }
                 case "restart" -> {
                     commands.apply(ShovelMutations.restart(vhost, name));
-                    done(flash, name, "is restarting");
+                    flashSuccess(flash, name, "is restarting");
                 }
                 case "pause" -> {
-                    pause(vhost, name, true);
-                    done(flash, name, "is paused");
+                    setPaused(vhost, name, true);
+                    flashSuccess(flash, name, "is paused");
                 }
                 case "resume" -> {
-                    pause(vhost, name, false);
-                    done(flash, name, "is resumed");
+                    setPaused(vhost, name, false);
+                    flashSuccess(flash, name, "is resumed");
                 }
                 default -> save(fields, vhost, fields.containsKey("editing") ? name : name.strip(), flash);
             }
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute("refused", e.error().reason());
         }
         return "redirect:/shovels";
     }
 
-    private static void done(RedirectAttributes flash, String name, String what) {
-        flash.addFlashAttribute("done", "The shovel " + name + " " + what + ".");
+    private static void flashSuccess(RedirectAttributes flash, String name, String outcome) {
+        flash.addFlashAttribute("done", "The shovel " + name + " " + outcome + ".");
     }
 
     private void save(Map<String, String> fields, String vhost, String name, RedirectAttributes flash) {
@@ -110,28 +111,29 @@ class ShovelPages {
         }
         Map<String, Object> definition;
         try {
-            definition = new ShovelForm(vhost, name, fields.containsKey("editing") ? stored(vhost, name) : Map.of())
-                    .with(fields);
+            definition = new ShovelForm(
+                            vhost, name, fields.containsKey("editing") ? fetchDefinition(vhost, name) : Map.of())
+                    .merge(fields);
         } catch (IllegalArgumentException e) {
             flash.addFlashAttribute("refused", e.getMessage());
             return;
         }
         put(vhost, name, definition);
-        done(flash, name, "is saved");
+        flashSuccess(flash, name, "is saved");
     }
 
-    private Map<String, Object> stored(String vhost, String name) {
+    private Map<String, Object> fetchDefinition(String vhost, String name) {
         Object value = queries.get(ShovelMutations.path(vhost, name), ParameterView.class)
                 .value();
         Map<String, Object> definition = new LinkedHashMap<>();
-        if (value instanceof Map<?, ?> keys) {
-            keys.forEach((key, each) -> definition.put(String.valueOf(key), each));
+        if (value instanceof Map<?, ?> storedValues) {
+            storedValues.forEach((key, each) -> definition.put(String.valueOf(key), each));
         }
         return definition;
     }
 
-    private void pause(String vhost, String name, boolean isPaused) {
-        Map<String, Object> definition = stored(vhost, name);
+    private void setPaused(String vhost, String name, boolean isPaused) {
+        Map<String, Object> definition = fetchDefinition(vhost, name);
         definition.remove(PAUSED);
         if (isPaused) {
             definition.put(PAUSED, true);

@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 public record ShovelRow(ShovelView shovel, ClusterState cluster) {
     /** {@code queue orders, amqp://} */
     public String source() {
-        return end(shovel.sourceQueue(), shovel.sourceExchange(), shovel.sourceUri());
+        return describeEndpoint(shovel.sourceQueue(), shovel.sourceExchange(), shovel.sourceUri());
     }
 
     public String target() {
-        return end(shovel.targetQueue(), shovel.targetExchange(), shovel.targetUri());
+        return describeEndpoint(shovel.targetQueue(), shovel.targetExchange(), shovel.targetUri());
     }
 
-    private static String end(@Nullable String queue, @Nullable String exchange, @Nullable String uri) {
-        String what = queue != null
+    private static String describeEndpoint(@Nullable String queue, @Nullable String exchange, @Nullable String uri) {
+        String endpoint = queue != null
                 ? "queue " + queue
                 : exchange != null ? "exchange " + Formats.exchange(exchange) : "the exchange of each message";
-        return uri == null ? what : what + " at " + uri;
+        return uri == null ? endpoint : endpoint + " at " + uri;
     }
 
     public Pill state() {

@@ -8,39 +8,40 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
-/** Gives calls with the same key one result, or one failure, for a time. Any thread. Bound: {@link #KEYS_MAX} results. */
+/** Gives calls with the same key one result, or one failure, for a time. Any thread. Bound: {@link #MAX_KEYS} results. */
 final class CallCoalescer<T> {
-    private static final int KEYS_MAX = 500;
+    private static final int MAX_KEYS = 500;
 
     /** From the end of the call, which may have waited for a timeout. */
-    private static final Duration FAILURE_KEPT = Duration.ofSeconds(5);
+    private static final Duration FAILURE_TTL = Duration.ofSeconds(5);
 
-    private final Duration kept;
+    private final Duration ttl;
     private final Clock clock;
     private final Map<String, Call<T>> calls = new LinkedHashMap<>();
 
-    private record Call<T>(long untilMillis, CompletableFuture<T> result) {}
+    private record Call<T>(long expiresAtMillis, CompletableFuture<T> result) {}
 
-    /** @param kept how long a result counts, from the start of its call */
-    CallCoalescer(Duration kept, Clock clock) {
-        this.kept = kept;
+    /** @param ttl how long a result counts, from the start of its call */
+    CallCoalescer(Duration ttl, Clock clock) {
+        this.ttl = ttl;
         this.clock = clock;
     }
 
     T get(String key, Supplier<T> task) {
-        Call<T> own = new Call<>(clock.millis() + kept.toMillis(), new CompletableFuture<>());
-        Call<T> shared;
+        Call<T> newCall = new Call<>(clock.millis() + ttl.toMillis(), new CompletableFuture<>());
+        Call<T> existingCall;
         synchronized (calls) {
-            calls.values().removeIf(each -> each.untilMillis() <= clock.millis());
-            shared = calls.size() < KEYS_MAX ? calls.putIfAbsent(key, own) : calls.get(key);
+            calls.values().removeIf(call -> call.expiresAtMillis() <= clock.millis());
+            existingCall = calls.size() < MAX_KEYS ? calls.putIfAbsent(key, newCall) : calls.get(key);
         }
         try {
-            return (shared == null ? own.result().completeAsync(task, Runnable::run) : shared.result()).join();
-        } catch (CompletionException failed) {
+            return (existingCall == null ? newCall.result().completeAsync(task, Runnable::run) : existingCall.result())
+                    .join();
+        } catch (CompletionException e) {
             synchronized (calls) {
-                calls.replace(key, own, new Call<>(clock.millis() + FAILURE_KEPT.toMillis(), own.result()));
+                calls.replace(key, newCall, new Call<>(clock.millis() + FAILURE_TTL.toMillis(), newCall.result()));
             }
-            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }
 }

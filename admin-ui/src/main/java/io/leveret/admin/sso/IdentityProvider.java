@@ -40,7 +40,7 @@ record IdentityProvider(
         JsonNode document;
         try {
             document = JsonMapper.shared().readTree(get(http, url));
-        } catch (JacksonException notJson) {
+        } catch (JacksonException e) {
             throw new ProviderException(url + " is no discovery document. Check management.oauth_provider_url.");
         }
         Set<String> scopes = new LinkedHashSet<>(List.of(OidcScopes.OPENID));
@@ -48,25 +48,26 @@ record IdentityProvider(
         ClientRegistration registration = ClientRegistration.withRegistrationId("sso")
                 .clientId(settings.clientId())
                 .clientSecret(settings.clientSecret())
-                .clientAuthenticationMethod(method(settings, document.path("token_endpoint_auth_methods_supported")))
+                .clientAuthenticationMethod(
+                        authenticationMethod(settings, document.path("token_endpoint_auth_methods_supported")))
                 .authorizationGrantType(AuthorizationGrantType.AUTHORIZATION_CODE)
                 // Each request replaces it, because only that tells how the browser reaches the admin.
                 .redirectUri("{baseUrl}")
                 .scope(scopes)
-                .issuerUri(address(document, "issuer", url))
-                .authorizationUri(address(document, "authorization_endpoint", url))
-                .tokenUri(address(document, "token_endpoint", url))
+                .issuerUri(requireUrl(document, "issuer", url))
+                .authorizationUri(requireUrl(document, "authorization_endpoint", url))
+                .tokenUri(requireUrl(document, "token_endpoint", url))
                 .build();
-        String logout = "end_session_endpoint";
+        String logoutField = "end_session_endpoint";
         return new IdentityProvider(
                 registration,
-                address(document, "jwks_uri", url),
-                document.hasNonNull(logout) ? address(document, logout, url) : null,
+                requireUrl(document, "jwks_uri", url),
+                document.hasNonNull(logoutField) ? requireUrl(document, logoutField, url) : null,
                 http);
     }
 
     /** RabbitMQ's UI sends the secret in the form, so that is how clients are registered. */
-    private static ClientAuthenticationMethod method(SsoSettings settings, JsonNode supported) {
+    private static ClientAuthenticationMethod authenticationMethod(SsoSettings settings, JsonNode supported) {
         if (settings.clientSecret().isEmpty()) {
             return ClientAuthenticationMethod.NONE;
         }
@@ -75,10 +76,10 @@ record IdentityProvider(
                 : ClientAuthenticationMethod.CLIENT_SECRET_BASIC;
     }
 
-    private static String address(JsonNode document, String member, String source) {
-        String url = document.path(member).asString("");
+    private static String requireUrl(JsonNode document, String field, String source) {
+        String url = document.path(field).asString("");
         if (!SsoSettings.isUrl(url)) {
-            throw new ProviderException("The discovery document " + source + " has no valid " + member + ".");
+            throw new ProviderException("The discovery document " + source + " has no valid " + field + ".");
         }
         return url;
     }
@@ -87,8 +88,8 @@ record IdentityProvider(
         try {
             return Objects.requireNonNullElse(
                     http.get().uri(URI.create(url)).retrieve().body(String.class), "");
-        } catch (RestClientException | OAuth2AuthorizationException refused) {
-            throw new ProviderException("The identity provider refused to serve " + url + ": " + refused.getMessage());
+        } catch (RestClientException | OAuth2AuthorizationException e) {
+            throw new ProviderException("The identity provider refused to serve " + url + ": " + e.getMessage());
         }
     }
 
@@ -103,7 +104,7 @@ record IdentityProvider(
      *
      * @param adminUrl any URL under which the browser reaches the admin
      */
-    RestClient tokenHttp(String adminUrl) {
+    RestClient tokenEndpointClient(String adminUrl) {
         boolean isPublic = registration.getClientAuthenticationMethod().equals(ClientAuthenticationMethod.NONE);
         return isPublic && isEntra()
                 ? http.mutate()
@@ -114,14 +115,14 @@ record IdentityProvider(
 
     /** It fetches the keys for each token. Logins are rare, and a new key counts at once. */
     JwtDecoder idTokenDecoder() {
-        NimbusJwtDecoder decoder = NimbusJwtDecoder.withJwkSource((selector, context) -> selector.select(keys()))
-                .jwsAlgorithms(accepted -> accepted.addAll(List.of(SignatureAlgorithm.values())))
+        NimbusJwtDecoder decoder = NimbusJwtDecoder.withJwkSource((selector, context) -> selector.select(fetchKeys()))
+                .jwsAlgorithms(algorithms -> algorithms.addAll(List.of(SignatureAlgorithm.values())))
                 .build();
         decoder.setJwtValidator(new OidcIdTokenValidator(registration));
         return decoder;
     }
 
-    private JWKSet keys() {
+    private JWKSet fetchKeys() {
         try {
             return JWKSet.parse(get(http, keysUrl));
         } catch (ParseException e) {

@@ -46,15 +46,15 @@ public final class OidcClient {
     private static final Logger LOG = LoggerFactory.getLogger(OidcClient.class);
 
     /** Short, so that the login page can tell that the provider is down. */
-    private static final Duration DISCOVERY_KEPT = Duration.ofSeconds(15);
+    private static final Duration DISCOVERY_TTL = Duration.ofSeconds(15);
 
     /** Until then, requests that a browser sent before it had the new cookie have arrived. */
-    private static final Duration RENEWAL_KEPT = Duration.ofSeconds(30);
+    private static final Duration RENEWAL_TTL = Duration.ofSeconds(30);
 
     /** Anybody can begin a login, or return with a made-up code. A slow provider must not get all request threads that way. */
-    private static final int LOGINS_MAX = 20;
+    private static final int MAX_CONCURRENT_LOGINS = 20;
 
-    private final Semaphore logins = new Semaphore(LOGINS_MAX);
+    private final Semaphore loginPermits = new Semaphore(MAX_CONCURRENT_LOGINS);
     private final SsoSettings settings;
     private final Supplier<RestClient> http;
     private final CallCoalescer<IdentityProvider> discoveries;
@@ -65,23 +65,23 @@ public final class OidcClient {
 
     public OidcClient(SsoSettings settings, Clock clock) {
         this.settings = settings;
-        this.http = SingletonSupplier.of(() -> ProviderHttp.client(settings.authorities()))::obtain;
-        this.discoveries = new CallCoalescer<>(DISCOVERY_KEPT, clock);
-        this.renewals = new CallCoalescer<>(RENEWAL_KEPT, clock);
+        this.http = SingletonSupplier.of(() -> ProviderHttp.client(settings.caFile()))::obtain;
+        this.discoveries = new CallCoalescer<>(DISCOVERY_TTL, clock);
+        this.renewals = new CallCoalescer<>(RENEWAL_TTL, clock);
     }
 
     private IdentityProvider provider() {
         return discoveries.get("", () -> IdentityProvider.discover(settings, http.get()));
     }
 
-    private <T> T limited(Supplier<T> step) {
-        if (!logins.tryAcquire()) {
-            throw ProviderHttp.failed(LOGINS_MAX + " logins are waiting for it already");
+    private <T> T withLoginPermit(Supplier<T> step) {
+        if (!loginPermits.tryAcquire()) {
+            throw ProviderHttp.unavailable(MAX_CONCURRENT_LOGINS + " logins are waiting for it already");
         }
         try {
             return step.get();
         } finally {
-            logins.release();
+            loginPermits.release();
         }
     }
 
@@ -89,48 +89,49 @@ public final class OidcClient {
      * Begins a login. Like RabbitMQ's UI, it names the resource server as {@code audience} and as {@code resource}.
      *
      * @param hasResource false for a provider that has refused that parameter
-     * @param asksAgain whether the provider must ask for the user, even if it has a session
+     * @param forcePrompt whether the provider must ask for the user, even if it has a session
      */
-    public Redirect begin(HttpServletRequest request, String redirectUri, boolean hasResource, boolean asksAgain) {
-        IdentityProvider provider = limited(this::provider);
+    public Redirect startLogin(
+            HttpServletRequest request, String redirectUri, boolean hasResource, boolean forcePrompt) {
+        IdentityProvider provider = withLoginPermit(this::provider);
         ClientRegistration registration = provider.registration();
-        boolean namesResource = hasResource && !provider.isEntra();
+        boolean sendResource = hasResource && !provider.isEntra();
         DefaultOAuth2AuthorizationRequestResolver resolver =
                 new DefaultOAuth2AuthorizationRequestResolver(id -> registration, "/login");
         resolver.setAuthorizationRequestCustomizer(OAuth2AuthorizationRequestCustomizers.withPkce()
                 .andThen(builder -> builder.redirectUri(redirectUri).additionalParameters(parameters -> {
                     if (!settings.resourceServerId().isEmpty()) {
-                        (namesResource ? List.of("audience", "resource") : List.of("audience"))
+                        (sendResource ? List.of("audience", "resource") : List.of("audience"))
                                 .forEach(name -> parameters.put(name, settings.resourceServerId()));
                     }
-                    if (asksAgain) {
+                    if (forcePrompt) {
                         parameters.put("prompt", "login");
                     }
                 })));
-        OAuth2AuthorizationRequest asked =
+        OAuth2AuthorizationRequest authorizationRequest =
                 Objects.requireNonNull(resolver.resolve(request, registration.getRegistrationId()));
         return new Redirect(
-                asked.getAuthorizationRequestUri(),
+                authorizationRequest.getAuthorizationRequestUri(),
                 new PendingLogin(
-                        Objects.requireNonNull(asked.getState()),
-                        Objects.requireNonNull(asked.getAttribute(OidcParameterNames.NONCE)),
-                        Objects.requireNonNull(asked.getAttribute(PkceParameterNames.CODE_VERIFIER)),
+                        Objects.requireNonNull(authorizationRequest.getState()),
+                        Objects.requireNonNull(authorizationRequest.getAttribute(OidcParameterNames.NONCE)),
+                        Objects.requireNonNull(authorizationRequest.getAttribute(PkceParameterNames.CODE_VERIFIER)),
                         redirectUri,
-                        namesResource,
-                        asksAgain));
+                        sendResource,
+                        forcePrompt));
     }
 
     /** Exchanges the code for tokens, and verifies the ID token. The caller has compared the state. */
-    public Tokens finish(PendingLogin pending, String code) {
-        return limited(() -> redeemed(pending, code));
+    public Tokens finishLogin(PendingLogin pending, String code) {
+        return withLoginPermit(() -> redeemCode(pending, code));
     }
 
-    private Tokens redeemed(PendingLogin pending, String code) {
+    private Tokens redeemCode(PendingLogin pending, String code) {
         IdentityProvider provider = provider();
         RestClientAuthorizationCodeTokenResponseClient client = new RestClientAuthorizationCodeTokenResponseClient();
-        client.setRestClient(provider.tokenHttp(pending.redirectUri()));
+        client.setRestClient(provider.tokenEndpointClient(pending.redirectUri()));
         OidcAuthorizationCodeAuthenticationProvider flow = new OidcAuthorizationCodeAuthenticationProvider(
-                client, asked -> new DefaultOidcUser(List.of(), asked.getIdToken()));
+                client, userRequest -> new DefaultOidcUser(List.of(), userRequest.getIdToken()));
         flow.setJwtDecoderFactory(registration -> provider.idTokenDecoder());
         try {
             OAuth2LoginAuthenticationToken login = (OAuth2LoginAuthenticationToken)
@@ -139,11 +140,11 @@ public final class OidcClient {
             OidcUser user = (OidcUser) Objects.requireNonNull(login.getPrincipal());
             return new Tokens(
                     Objects.requireNonNull(login.getAccessToken()).getTokenValue(),
-                    value(login.getRefreshToken()),
+                    tokenValue(login.getRefreshToken()),
                     user.getIdToken().getTokenValue());
-        } catch (OAuth2AuthenticationException failed) {
+        } catch (OAuth2AuthenticationException e) {
             throw new ProviderException(
-                    "The admin got no valid tokens from the identity provider: " + words(failed.getError()));
+                    "The admin got no valid tokens from the identity provider: " + describe(e.getError()));
         }
     }
 
@@ -170,55 +171,56 @@ public final class OidcClient {
      * New tokens, without an ID token; empty if the provider refuses. Requests of one login share the result, because a provider
      * may revoke a refresh token that is used twice.
      *
-     * @param login changes with each renewal
+     * @param loginKey changes with each renewal
      * @throws ProviderException if the provider is unavailable, so that the refresh token may still be good
      */
-    public Optional<Tokens> renew(String login, String refreshToken, String adminUrl) {
-        return renewals.get(login, () -> {
+    public Optional<Tokens> renew(String loginKey, String refreshToken, String adminUrl) {
+        return renewals.get(loginKey, () -> {
             try {
-                return Optional.of(refreshed(refreshToken, adminUrl));
-            } catch (OAuth2AuthorizationException refused) {
-                LOG.info("The identity provider has not renewed a login: {}", words(refused.getError()));
+                return Optional.of(refreshTokens(refreshToken, adminUrl));
+            } catch (OAuth2AuthorizationException e) {
+                LOG.info("The identity provider has not renewed a login: {}", describe(e.getError()));
                 return Optional.empty();
-            } catch (ProviderException unavailable) {
-                LOG.warn("A login cannot be renewed. {}", unavailable.getMessage());
-                throw unavailable;
+            } catch (ProviderException e) {
+                LOG.warn("A login cannot be renewed. {}", e.getMessage());
+                throw e;
             }
         });
     }
 
-    private Tokens refreshed(String refreshToken, String adminUrl) {
+    private Tokens refreshTokens(String refreshToken, String adminUrl) {
         IdentityProvider provider = provider();
         RestClientRefreshTokenTokenResponseClient client = new RestClientRefreshTokenTokenResponseClient();
-        client.setRestClient(provider.tokenHttp(adminUrl));
+        client.setRestClient(provider.tokenEndpointClient(adminUrl));
         // Spring demands the old access token, but does not send it.
-        OAuth2AccessToken old = new OAuth2AccessToken(OAuth2AccessToken.TokenType.BEARER, "old", null, null);
+        OAuth2AccessToken dummyAccessToken =
+                new OAuth2AccessToken(OAuth2AccessToken.TokenType.BEARER, "old", null, null);
         OAuth2AccessTokenResponse response = client.getTokenResponse(new OAuth2RefreshTokenGrantRequest(
-                provider.registration(), old, new OAuth2RefreshToken(refreshToken, null)));
-        return new Tokens(response.getAccessToken().getTokenValue(), value(response.getRefreshToken()), null);
+                provider.registration(), dummyAccessToken, new OAuth2RefreshToken(refreshToken, null)));
+        return new Tokens(response.getAccessToken().getTokenValue(), tokenValue(response.getRefreshToken()), null);
     }
 
     /** Where a browser ends its session at the provider; empty if that has no such page. */
     public Optional<String> logoutUrl(@Nullable String idToken, String returnUrl) {
         return Optional.ofNullable(provider().endSessionUrl())
                 .map(url -> UriComponentsBuilder.fromUriString(url)
-                        .queryParam("client_id", encoded(settings.clientId()))
-                        .queryParam("post_logout_redirect_uri", encoded(returnUrl))
+                        .queryParam("client_id", urlEncode(settings.clientId()))
+                        .queryParam("post_logout_redirect_uri", urlEncode(returnUrl))
                         .queryParamIfPresent(
-                                "id_token_hint", Optional.ofNullable(idToken).map(OidcClient::encoded))
+                                "id_token_hint", Optional.ofNullable(idToken).map(OidcClient::urlEncode))
                         .build()
                         .toUriString());
     }
 
-    private static String encoded(String value) {
+    private static String urlEncode(String value) {
         return UriUtils.encode(value, "UTF-8");
     }
 
-    private static @Nullable String value(@Nullable OAuth2RefreshToken token) {
+    private static @Nullable String tokenValue(@Nullable OAuth2RefreshToken token) {
         return token == null ? null : token.getTokenValue();
     }
 
-    private static String words(OAuth2Error error) {
+    private static String describe(OAuth2Error error) {
         return error.getErrorCode() + (error.getDescription() == null ? "" : " (" + error.getDescription() + ")");
     }
 }

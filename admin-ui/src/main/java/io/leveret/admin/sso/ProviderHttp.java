@@ -29,21 +29,21 @@ import org.springframework.web.client.RestClient;
 /** Builds the HTTP client for the identity provider, with its CA, a timeout and a size limit. */
 final class ProviderHttp {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final int BODY_BYTES_MAX = 1 << 20;
+    private static final int MAX_BODY_BYTES = 1 << 20;
 
     private ProviderHttp() {}
 
-    /** @param authorities a PEM file, or empty */
-    static RestClient client(String authorities) {
+    /** @param caFile a PEM file, or empty */
+    static RestClient client(String caFile) {
         HttpClient.Builder http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
-        if (!authorities.isEmpty()) {
-            http.sslContext(trusting(authorities));
+        if (!caFile.isEmpty()) {
+            http.sslContext(createSslContext(caFile));
         }
-        JdkClientHttpRequestFactory requests = new JdkClientHttpRequestFactory(http.build());
-        requests.setReadTimeout(TIMEOUT);
+        JdkClientHttpRequestFactory requestFactory = new JdkClientHttpRequestFactory(http.build());
+        requestFactory.setReadTimeout(TIMEOUT);
         return RestClient.builder()
-                .requestFactory(requests)
+                .requestFactory(requestFactory)
                 .requestInterceptor(ProviderHttp::send)
                 .configureMessageConverters(converters -> converters
                         .disableDefaults()
@@ -54,7 +54,7 @@ final class ProviderHttp {
                 .build();
     }
 
-    private static SSLContext trusting(String file) {
+    private static SSLContext createSslContext(String file) {
         try (InputStream pem = Files.newInputStream(Path.of(file))) {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
@@ -76,20 +76,20 @@ final class ProviderHttp {
         try (ClientHttpResponse response = execution.execute(request, body)) {
             int status = response.getStatusCode().value();
             if (status != 200 && status != 400 && status != 401 && status != 403) {
-                throw failed("HTTP " + status + " from " + request.getURI());
+                throw unavailable("HTTP " + status + " from " + request.getURI());
             }
-            byte[] bytes = response.getBody().readNBytes(BODY_BYTES_MAX + 1);
-            if (bytes.length > BODY_BYTES_MAX) {
-                throw failed("the response from " + request.getURI() + " exceeds the limit of 1 MiB");
+            byte[] bytes = response.getBody().readNBytes(MAX_BODY_BYTES + 1);
+            if (bytes.length > MAX_BODY_BYTES) {
+                throw unavailable("the response from " + request.getURI() + " exceeds the limit of 1 MiB");
             }
             return new BufferedResponse(
                     response.getStatusCode(), response.getHeaders(), new ByteArrayInputStream(bytes));
         } catch (IOException e) {
-            throw failed(Causes.requestFailed(request.getURI(), TIMEOUT, e));
+            throw unavailable(Causes.requestFailed(request.getURI(), TIMEOUT, e));
         }
     }
 
-    static ProviderException failed(String reason) {
+    static ProviderException unavailable(String reason) {
         return new ProviderException("The identity provider is unavailable: " + reason + ".");
     }
 

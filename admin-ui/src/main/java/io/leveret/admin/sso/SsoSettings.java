@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param metadataUrl of the discovery document, if that is not in the usual place under {@code providerUrl}
  * @param resourceServerId the audience that the nodes expect
- * @param authorities a PEM file; without it, Java's trust store counts
+ * @param caFile a PEM file; without it, Java's trust store counts
  */
 public record SsoSettings(
         String clientId,
@@ -18,7 +18,7 @@ public record SsoSettings(
         String providerUrl,
         String metadataUrl,
         String resourceServerId,
-        String authorities) {
+        String caFile) {
 
     /** Whether the text is an absolute HTTP or HTTPS URL. */
     public static boolean isUrl(String text) {

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
  * crosses a vertex. It also gets a lane at its right end, so that labels do not overlap. Pure.
  */
 final class LayeredLayout {
-    private static final int LANE = 20;
-    private static final int VERTEX_HEIGHT_MIN = 44;
+    private static final int LANE_HEIGHT = 20;
+    private static final int MIN_VERTEX_HEIGHT = 44;
     private static final int GAP = 10;
 
     /** An edge between two different vertices, which are numbered from 0. */
@@ -28,15 +28,15 @@ final class LayeredLayout {
 
     /** The room of a vertex, or of an edge that passes a column. */
     static final class Slot {
-        private final int heightMin;
+        private final int minHeight;
         private final List<Slot> left = new ArrayList<>();
         private final List<Slot> right = new ArrayList<>();
-        private final List<Track> arriving = new ArrayList<>();
+        private final List<Track> incoming = new ArrayList<>();
         private int column;
         private int top;
 
-        private Slot(int heightMin) {
-            this.heightMin = heightMin;
+        private Slot(int minHeight) {
+            this.minHeight = minHeight;
         }
 
         int column() {
@@ -48,7 +48,7 @@ final class LayeredLayout {
         }
 
         int height() {
-            return Math.max(heightMin, arriving.size() * LANE);
+            return Math.max(minHeight, incoming.size() * LANE_HEIGHT);
         }
 
         int middle() {
@@ -64,11 +64,11 @@ final class LayeredLayout {
 
         /** The height at which it meets its right vertex. */
         int lastY() {
-            List<Track> lanes = last().arriving;
-            return last().middle() + (2 * lanes.indexOf(this) + 1 - lanes.size()) * LANE / 2;
+            List<Track> lanes = last().incoming;
+            return last().middle() + (2 * lanes.indexOf(this) + 1 - lanes.size()) * LANE_HEIGHT / 2;
         }
 
-        private int heightBeforeLast() {
+        private int penultimateY() {
             return slots.get(slots.size() - 2).middle();
         }
     }
@@ -79,19 +79,19 @@ final class LayeredLayout {
 
     LayeredLayout(int count, List<Arc> arcs) {
         for (int i = 0; i < count; i++) {
-            vertices.add(new Slot(VERTEX_HEIGHT_MIN));
+            vertices.add(new Slot(MIN_VERTEX_HEIGHT));
         }
-        chooseColumns(flowOrder(count, arcs), arcs);
+        assignColumns(topologicalOrder(count, arcs), arcs);
         vertices.forEach(this::addToColumn);
         arcs.forEach(this::addTrack);
         for (List<Slot> column : columns.values()) {
-            column.sort(Comparator.comparingInt(slot -> middleOf(slot.left)));
-            stack(column, slot -> middleOf(slot.left));
+            column.sort(Comparator.comparingInt(slot -> averageMiddle(slot.left)));
+            stack(column, slot -> averageMiddle(slot.left));
         }
         // Each vertex moves down to the first of its destinations, and then these move down to their first source.
-        columns.descendingMap().values().forEach(column -> stack(column, slot -> firstOf(slot.right)));
-        columns.values().forEach(column -> stack(column, slot -> Math.max(firstOf(slot.left), slot.middle())));
-        vertices.forEach(vertex -> vertex.arriving.sort(Comparator.comparingInt(Track::heightBeforeLast)));
+        columns.descendingMap().values().forEach(column -> stack(column, slot -> topmostMiddle(slot.right)));
+        columns.values().forEach(column -> stack(column, slot -> Math.max(topmostMiddle(slot.left), slot.middle())));
+        vertices.forEach(vertex -> vertex.incoming.sort(Comparator.comparingInt(Track::penultimateY)));
     }
 
     Slot vertex(int index) {
@@ -103,7 +103,7 @@ final class LayeredLayout {
         return tracks;
     }
 
-    int columns() {
+    int columnCount() {
         return columns.size();
     }
 
@@ -116,29 +116,29 @@ final class LayeredLayout {
     }
 
     /** Each vertex comes before its destinations, except in circles. The search enters these from outside if it can. */
-    private static List<Integer> flowOrder(int count, List<Arc> arcs) {
-        Set<Integer> reached = arcs.stream().map(Arc::to).collect(Collectors.toSet());
-        Set<Integer> seen = new HashSet<>();
+    private static List<Integer> topologicalOrder(int count, List<Arc> arcs) {
+        Set<Integer> targets = arcs.stream().map(Arc::to).collect(Collectors.toSet());
+        Set<Integer> visited = new HashSet<>();
         Deque<Integer> order = new ArrayDeque<>();
         IntStream.range(0, count)
                 .boxed()
-                .sorted(Comparator.comparing(reached::contains))
-                .forEachOrdered(vertex -> visit(vertex, arcs, seen, order));
+                .sorted(Comparator.comparing(targets::contains))
+                .forEachOrdered(vertex -> visit(vertex, arcs, visited, order));
         return List.copyOf(order);
     }
 
-    private static void visit(int vertex, List<Arc> arcs, Set<Integer> seen, Deque<Integer> order) {
-        if (seen.add(vertex)) {
+    private static void visit(int vertex, List<Arc> arcs, Set<Integer> visited, Deque<Integer> order) {
+        if (visited.add(vertex)) {
             for (Arc arc : arcs) {
                 if (arc.from() == vertex) {
-                    visit(arc.to(), arcs, seen, order);
+                    visit(arc.to(), arcs, visited, order);
                 }
             }
             order.addFirst(vertex);
         }
     }
 
-    private void chooseColumns(List<Integer> order, List<Arc> arcs) {
+    private void assignColumns(List<Integer> order, List<Arc> arcs) {
         Set<Integer> placed = new HashSet<>();
         for (int vertex : order) {
             placed.add(vertex);
@@ -152,7 +152,7 @@ final class LayeredLayout {
     }
 
     private void addToColumn(Slot slot) {
-        columns.computeIfAbsent(slot.column, first -> new ArrayList<>()).add(slot);
+        columns.computeIfAbsent(slot.column, key -> new ArrayList<>()).add(slot);
     }
 
     private void addTrack(Arc arc) {
@@ -172,24 +172,24 @@ final class LayeredLayout {
             slots.get(i).left.add(slots.get(i - 1));
         }
         Track track = new Track(tracks.size(), slots, isBackwards);
-        last.arriving.add(track);
+        last.incoming.add(track);
         tracks.add(track);
     }
 
     /** Puts each slot as near to the wanted height as those above it allow. */
-    private static void stack(List<Slot> column, ToIntFunction<Slot> wantedMiddle) {
-        int free = GAP;
+    private static void stack(List<Slot> column, ToIntFunction<Slot> desiredMiddle) {
+        int nextTop = GAP;
         for (Slot slot : column) {
-            slot.top = Math.max(free, wantedMiddle.applyAsInt(slot) - slot.height() / 2);
-            free = slot.top + slot.height() + GAP;
+            slot.top = Math.max(nextTop, desiredMiddle.applyAsInt(slot) - slot.height() / 2);
+            nextTop = slot.top + slot.height() + GAP;
         }
     }
 
-    private static int middleOf(List<Slot> slots) {
+    private static int averageMiddle(List<Slot> slots) {
         return (int) slots.stream().mapToInt(Slot::middle).average().orElse(0);
     }
 
-    private static int firstOf(List<Slot> slots) {
+    private static int topmostMiddle(List<Slot> slots) {
         return slots.stream().mapToInt(Slot::middle).min().orElse(0);
     }
 }

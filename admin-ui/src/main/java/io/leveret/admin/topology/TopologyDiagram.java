@@ -17,7 +17,7 @@ public final class TopologyDiagram {
     private static final int MARGIN = 16;
 
     /** An edge that runs backwards ends this far below those that leave the box. */
-    private static final int RETURN_OFFSET = 12;
+    private static final int BACK_EDGE_OFFSET = 12;
 
     /** What fits into a box and on an edge, in the monospaced font of the sheet. */
     private static final int NAME_CELLS = 25;
@@ -25,13 +25,13 @@ public final class TopologyDiagram {
     private static final int LABEL_CELLS = 17;
 
     /** From here on most characters take two cells. */
-    private static final int FIRST_WIDE = 0x2E80;
+    private static final int FIRST_WIDE_CODE_POINT = 0x2E80;
 
     /** An exchange, a queue, or the number of those that are left out. */
     public record Caption(
             String css, String name, String note, @Nullable String link) {
         public String shortName() {
-            return cut(name, NAME_CELLS);
+            return abbreviate(name, NAME_CELLS);
         }
 
         public int radius() {
@@ -50,7 +50,7 @@ public final class TopologyDiagram {
     /** An edge. Its label ends at the given point. */
     public record Line(String css, String path, String label, int x, int y) {
         public String shortLabel() {
-            return cut(label, LABEL_CELLS);
+            return abbreviate(label, LABEL_CELLS);
         }
     }
 
@@ -64,63 +64,72 @@ public final class TopologyDiagram {
     private final List<Row> rows = new ArrayList<>();
     private final LayeredLayout layout;
 
-    /** @param isAroundOne whether the user has chosen the only start */
-    TopologyDiagram(String vhost, Topology topology, boolean isAroundOne) {
-        List<VertexLabel> places = topology.vertices().stream()
+    /** @param isFocused whether the user has chosen the only start */
+    TopologyDiagram(String vhost, Topology topology, boolean isFocused) {
+        List<VertexLabel> labels = topology.vertices().stream()
                 .map(vertex -> new VertexLabel(vhost, vertex))
                 .toList();
-        for (VertexLabel place : places) {
-            boolean isChosen = isAroundOne && place.vertex().isStart();
-            String state = place.isMissing() ? " missing" : isChosen ? " chosen" : "";
+        for (VertexLabel vertexLabel : labels) {
+            boolean isSelected = isFocused && vertexLabel.vertex().isStart();
+            String state = vertexLabel.isMissing() ? " missing" : isSelected ? " chosen" : "";
             captions.add(new Caption(
-                    place.kind() + state, place.name(), place.what(), isChosen ? place.link() : place.pictureLink()));
+                    vertexLabel.kind() + state,
+                    vertexLabel.name(),
+                    vertexLabel.what(),
+                    isSelected ? vertexLabel.link() : vertexLabel.diagramLink()));
         }
-        topology.edges().forEach(edge -> addEdge(edge, places));
-        for (int i = 0; i < places.size(); i++) {
-            addLeftOut(i, places.get(i));
+        topology.edges().forEach(edge -> addEdge(edge, labels));
+        for (int i = 0; i < labels.size(); i++) {
+            addOmittedPlaceholders(i, labels.get(i));
         }
         layout = new LayeredLayout(
                 captions.size(), strokes.stream().map(Stroke::arc).toList());
     }
 
-    private void addEdge(Topology.Edge edge, List<VertexLabel> places) {
-        int more = edge.count() - edge.keys().size();
-        String keys = String.join(", ", edge.keys()) + (more > 0 ? " and " + Formats.number(more) + " more" : "");
+    private void addEdge(Topology.Edge edge, List<VertexLabel> labels) {
+        int omittedKeys = edge.count() - edge.keys().size();
+        String keys = String.join(", ", edge.keys())
+                + (omittedKeys > 0 ? " and " + Formats.number(omittedKeys) + " more" : "");
         String reason = switch (edge.reason()) {
             case BINDING -> Formats.count(edge.count(), "binding");
             case ALTERNATE -> "alternate";
             case DEAD_LETTER -> "dead letters";
         };
-        VertexLabel end = places.get(edge.to());
-        rows.add(new Row(places.get(edge.from()), end, reason, keys));
-        int to = edge.from() == edge.to() ? add(new Caption("more", end.name(), "itself again", null)) : edge.to();
+        VertexLabel target = labels.get(edge.to());
+        rows.add(new Row(labels.get(edge.from()), target, reason, keys));
+        int to = edge.from() == edge.to()
+                ? addCaption(new Caption("more", target.name(), "itself again", null))
+                : edge.to();
         boolean showsKeys =
                 edge.reason() == Topology.Reason.BINDING && (edge.count() == 1 || keys.length() <= LABEL_CELLS);
         String css = edge.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
         strokes.add(new Stroke(new LayeredLayout.Arc(edge.from(), to), css, showsKeys ? keys : reason));
     }
 
-    private void addLeftOut(int index, VertexLabel place) {
+    private void addOmittedPlaceholders(int index, VertexLabel vertexLabel) {
         String link = captions.get(index).link();
-        if (place.vertex().moreSources() > 0) {
-            int more = add(
-                    new Caption("more", Formats.count(place.vertex().moreSources(), "more source"), "not drawn", link));
-            strokes.add(new Stroke(new LayeredLayout.Arc(more, index), "binding", ""));
+        if (vertexLabel.vertex().moreSources() > 0) {
+            int placeholderIndex = addCaption(new Caption(
+                    "more", Formats.count(vertexLabel.vertex().moreSources(), "more source"), "not drawn", link));
+            strokes.add(new Stroke(new LayeredLayout.Arc(placeholderIndex, index), "binding", ""));
         }
-        if (place.vertex().moreDestinations() > 0) {
-            int more = add(new Caption(
-                    "more", Formats.count(place.vertex().moreDestinations(), "more destination"), "not drawn", link));
-            strokes.add(new Stroke(new LayeredLayout.Arc(index, more), "binding", ""));
+        if (vertexLabel.vertex().moreDestinations() > 0) {
+            int placeholderIndex = addCaption(new Caption(
+                    "more",
+                    Formats.count(vertexLabel.vertex().moreDestinations(), "more destination"),
+                    "not drawn",
+                    link));
+            strokes.add(new Stroke(new LayeredLayout.Arc(index, placeholderIndex), "binding", ""));
         }
     }
 
-    private int add(Caption caption) {
+    private int addCaption(Caption caption) {
         captions.add(caption);
         return captions.size() - 1;
     }
 
     public int width() {
-        return left(layout.columns() - 1) + BOX_WIDTH + MARGIN;
+        return columnX(layout.columnCount() - 1) + BOX_WIDTH + MARGIN;
     }
 
     public int height() {
@@ -136,7 +145,7 @@ public final class TopologyDiagram {
         List<Box> boxes = new ArrayList<>();
         for (int i = 0; i < captions.size(); i++) {
             LayeredLayout.Slot slot = layout.vertex(i);
-            boxes.add(new Box(captions.get(i), left(slot.column()), slot.top(), BOX_WIDTH, slot.height()));
+            boxes.add(new Box(captions.get(i), columnX(slot.column()), slot.top(), BOX_WIDTH, slot.height()));
         }
         boxes.sort(Comparator.comparingInt(Box::x).thenComparingInt(Box::y));
         return boxes;
@@ -148,41 +157,42 @@ public final class TopologyDiagram {
 
     private Line line(LayeredLayout.Track track) {
         List<LayeredLayout.Slot> slots = track.slots();
-        int y = slots.get(0).middle() + (track.isBackwards() ? RETURN_OFFSET : 0);
-        StringBuilder path = new StringBuilder("M" + (left(slots.get(0).column()) + BOX_WIDTH) + " " + y);
+        int y = slots.get(0).middle() + (track.isBackwards() ? BACK_EDGE_OFFSET : 0);
+        StringBuilder path = new StringBuilder("M" + (columnX(slots.get(0).column()) + BOX_WIDTH) + " " + y);
         for (int i = 1; i < slots.size(); i++) {
             boolean isLast = i == slots.size() - 1;
-            int fall = (isLast ? track.lastY() : slots.get(i).middle()) - y;
+            int deltaY = (isLast ? track.lastY() : slots.get(i).middle()) - y;
             path.append(String.format(
                     Locale.ROOT,
                     "c%d 0 0 %d %d %dh%d",
                     CURVE_WIDTH,
-                    fall,
+                    deltaY,
                     CURVE_WIDTH,
-                    fall,
+                    deltaY,
                     LABEL_WIDTH + (isLast ? 0 : BOX_WIDTH)));
-            y += fall;
+            y += deltaY;
         }
         Stroke stroke = strokes.get(track.index());
         return new Line(
                 stroke.css() + (track.isBackwards() ? " back" : " forth"),
                 path.toString(),
                 stroke.label(),
-                left(track.last().column()),
+                columnX(track.last().column()),
                 y);
     }
 
-    private static int left(int column) {
+    private static int columnX(int column) {
         return MARGIN + column * (BOX_WIDTH + CURVE_WIDTH + LABEL_WIDTH);
     }
 
     /** Cuts the middle out, because long names mostly differ at one of their ends. */
-    static String cut(String text, int cells) {
-        int[] points = text.codePoints().toArray();
-        int room = Arrays.stream(points).anyMatch(point -> point >= FIRST_WIDE) ? cells / 2 : cells;
-        int half = (room - 1) / 2;
-        return points.length <= room
+    static String abbreviate(String text, int cells) {
+        int[] codePoints = text.codePoints().toArray();
+        int maxLength =
+                Arrays.stream(codePoints).anyMatch(codePoint -> codePoint >= FIRST_WIDE_CODE_POINT) ? cells / 2 : cells;
+        int half = (maxLength - 1) / 2;
+        return codePoints.length <= maxLength
                 ? text
-                : new String(points, 0, half) + "…" + new String(points, points.length - half, half);
+                : new String(codePoints, 0, half) + "…" + new String(codePoints, codePoints.length - half, half);
     }
 }

@@ -25,31 +25,31 @@ class TopologyPage {
 
     @GetMapping("/topology")
     String topology(@RequestParam Map<String, String> query, @ModelAttribute("frame") PageFrame frame, Model model) {
-        String vhost = vhost(query, frame);
-        NoAccessException.unlessVisible(frame.user(), vhost);
+        String vhost = resolveVhost(query, frame);
+        NoAccessException.requireVhostAccess(frame.user(), vhost);
         String name = query.getOrDefault("name", "");
         String kind = query.containsKey("queue") ? "queue" : "exchange";
-        String chosen = query.get(kind);
+        String selectedName = query.get(kind);
         ControlPath path = ControlPath.of("topology", vhost).with("page", query.getOrDefault("page", "1"));
-        if (chosen != null) {
-            path = path.with(kind, chosen);
+        if (selectedName != null) {
+            path = path.with(kind, selectedName);
         } else if (!name.isEmpty()) {
             path = path.with("name", name);
         }
         model.addAttribute("vhost", vhost);
         model.addAttribute("name", name);
-        model.addAttribute("around", chosen == null ? null : kind + " “" + Formats.exchange(chosen) + "”");
-        queries.find(path, Topology.class).ifPresent(found -> {
-            model.addAttribute("picture", new TopologyDiagram(vhost, found, chosen != null));
+        model.addAttribute("around", selectedName == null ? null : kind + " “" + Formats.exchange(selectedName) + "”");
+        queries.find(path, Topology.class).ifPresent(topology -> {
+            model.addAttribute("picture", new TopologyDiagram(vhost, topology, selectedName != null));
             model.addAttribute(
                     "list",
-                    TableList.cutElsewhere(
-                            found.vertices().stream()
+                    TableList.ofPage(
+                            topology.vertices().stream()
                                     .filter(Topology.Vertex::isStart)
                                     .toList(),
-                            found.matching(),
-                            found.matching(),
-                            found.page(),
+                            topology.matching(),
+                            topology.matching(),
+                            topology.page(),
                             Topology.STARTS,
                             Map.of("in", vhost, "name", name)));
         });
@@ -57,7 +57,7 @@ class TopologyPage {
     }
 
     /** A choice that was just made in the bar counts first, then the address, then an earlier choice. */
-    private static String vhost(Map<String, String> query, PageFrame frame) {
+    private static String resolveVhost(Map<String, String> query, PageFrame frame) {
         if (frame.vhost().isEmpty()) {
             return query.getOrDefault(
                     "in", frame.vhosts().isEmpty() ? "/" : frame.vhosts().get(0));

@@ -35,7 +35,7 @@ public record VertexLabel(String vhost, Topology.Vertex vertex) {
 
     /** The picture around it; null when it does not exist. */
     @Nullable
-    String pictureLink() {
+    String diagramLink() {
         return isMissing()
                 ? null
                 : "/topology?in=" + PercentEncoding.encode(vhost) + "&" + kind() + "="

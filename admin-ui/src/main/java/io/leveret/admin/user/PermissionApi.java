@@ -41,7 +41,7 @@ class PermissionApi {
 
     @GetMapping("/permissions/{vhost}/{user}")
     Object permission(@PathVariable String vhost, @PathVariable String user) {
-        return ApiException.found(queries.find(ControlPath.of("permissions", vhost, user), PermissionView.class));
+        return ApiException.orNotFound(queries.find(ControlPath.of("permissions", vhost, user), PermissionView.class));
     }
 
     @PutMapping("/permissions/{vhost}/{user}")
@@ -49,7 +49,7 @@ class PermissionApi {
             @PathVariable String vhost,
             @PathVariable String user,
             @RequestBody(required = false) byte @Nullable [] body) {
-        return ApiResponses.of(commands.apply(UserMutations.permit(vhost, user, JsonBody.of(body))));
+        return ApiResponses.of(commands.apply(UserMutations.setPermission(vhost, user, JsonBody.of(body))));
     }
 
     @DeleteMapping("/permissions/{vhost}/{user}")
@@ -76,7 +76,7 @@ class PermissionApi {
         JsonBody permission = JsonBody.of(body).require("exchange", "write", "read");
         TopicPermissionDeclaration declaration = new TopicPermissionDeclaration(
                 permission.text("exchange", ""), permission.text("write", ""), permission.text("read", ""));
-        return ApiResponses.of(commands.apply(UserMutations.permitTopic(vhost, user, declaration)));
+        return ApiResponses.of(commands.apply(UserMutations.setTopicPermission(vhost, user, declaration)));
     }
 
     @DeleteMapping("/topic-permissions/{vhost}/{user}")

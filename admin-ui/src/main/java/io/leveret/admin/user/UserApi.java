@@ -63,7 +63,7 @@ class UserApi {
     @GetMapping("/users")
     @RequiresTag(Tag.ADMINISTRATOR)
     Object users(HttpServletRequest request) {
-        return ListQuery.whole(request).apply(queries.list(ControlPath.of("users"), UserView.class));
+        return ListQuery.unpaged(request).apply(queries.list(ControlPath.of("users"), UserView.class));
     }
 
     @GetMapping("/users/without-permissions")
@@ -75,8 +75,8 @@ class UserApi {
     @PostMapping("/users/bulk-delete")
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> deleteAll(@RequestBody(required = false) byte @Nullable [] body) {
-        List<String> users = JsonBody.of(body).require("users").words("users");
-        return ApiResponses.of(commands.apply(Mutation.act(
+        List<String> users = JsonBody.of(body).require("users").stringList("users");
+        return ApiResponses.of(commands.apply(Mutation.action(
                 "delete",
                 new Mutation.Subject("user", "", String.join(", ", users), null),
                 "POST",
@@ -87,7 +87,8 @@ class UserApi {
     @GetMapping("/users/{name}")
     @RequiresTag(Tag.ADMINISTRATOR)
     Object user(@PathVariable String name, HttpServletRequest request) {
-        return ListQuery.columns(request, ApiException.found(queries.find(UserMutations.path(name), UserView.class)));
+        return ListQuery.selectColumns(
+                request, ApiException.orNotFound(queries.find(UserMutations.path(name), UserView.class)));
     }
 
     @PutMapping("/users/{name}")
@@ -112,17 +113,19 @@ class UserApi {
                 user.has("password") ? user.text("password", "") : null,
                 user.has("password_hash") ? hash : null,
                 user.has("hashing_algorithm") ? user.text("hashing_algorithm", "") : null,
-                user.has("tags") || !user.bool("administrator", false) ? user.words("tags") : List.of("administrator"));
+                user.has("tags") || !user.bool("administrator", false)
+                        ? user.stringList("tags")
+                        : List.of("administrator"));
         JsonBody permissions = user.nested("permissions");
         List<Mutation> grants = permissions.fields().keySet().stream()
-                .map(vhost -> UserMutations.permit(existing(vhost), name, permissions.nested(vhost)))
+                .map(vhost -> UserMutations.setPermission(requireVhost(vhost), name, permissions.nested(vhost)))
                 .toList();
-        ResponseEntity<Object> saved = ApiResponses.of(commands.apply(UserMutations.save(name, declaration)));
+        ResponseEntity<Object> response = ApiResponses.of(commands.apply(UserMutations.save(name, declaration)));
         grants.forEach(commands::apply);
-        return saved;
+        return response;
     }
 
-    private String existing(String vhost) {
+    private String requireVhost(String vhost) {
         if (queries.find(ControlPath.of("vhosts", vhost), VhostView.class).isEmpty()) {
             throw ApiException.badRequest(List.of("no_such_vhost", vhost));
         }
@@ -168,12 +171,12 @@ class UserApi {
             @PathVariable String limit,
             @RequestBody(required = false) byte @Nullable [] body) {
         Value value = new Value(JsonBody.of(body).require("value").get("value"));
-        return ApiResponses.of(commands.apply(LimitMutations.setOfUser(name, limit, value)));
+        return ApiResponses.of(commands.apply(LimitMutations.setUserLimit(name, limit, value)));
     }
 
     @DeleteMapping("/user-limits/{name}/{limit}")
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> clearLimit(@PathVariable String name, @PathVariable String limit) {
-        return ApiResponses.of(commands.apply(LimitMutations.clearOfUser(name, limit)));
+        return ApiResponses.of(commands.apply(LimitMutations.clearUserLimit(name, limit)));
     }
 }

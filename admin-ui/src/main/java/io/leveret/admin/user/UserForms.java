@@ -18,7 +18,7 @@ public record UserForms(String name, List<String> tags, PermissionView permissio
     private static final List<String> KNOWN_TAGS =
             Stream.of(Tag.values()).map(Tag::word).toList();
 
-    private static final String ALL = ".*";
+    private static final String MATCH_ALL = ".*";
 
     /** @param query {@code in} and {@code exchange} choose among the user's permissions; otherwise the first is taken */
     static UserForms of(
@@ -31,18 +31,18 @@ public record UserForms(String name, List<String> tags, PermissionView permissio
                 name,
                 user == null ? List.of() : user.tags(),
                 permissions.stream()
-                        .filter(one -> one.user().equals(name) && fits(query.get("in"), one.vhost()))
+                        .filter(entry -> entry.user().equals(name) && matches(query.get("in"), entry.vhost()))
                         .findFirst()
-                        .orElse(new PermissionView(name, "/", ALL, ALL, ALL)),
+                        .orElse(new PermissionView(name, "/", MATCH_ALL, MATCH_ALL, MATCH_ALL)),
                 topics.stream()
-                        .filter(one -> one.user().equals(name) && fits(query.get("in"), one.vhost()))
-                        .filter(one -> fits(query.get("exchange"), one.exchange()))
+                        .filter(entry -> entry.user().equals(name) && matches(query.get("in"), entry.vhost()))
+                        .filter(entry -> matches(query.get("exchange"), entry.exchange()))
                         .findFirst()
-                        .orElse(new TopicPermissionView(name, "/", "amq.topic", ALL, ALL)));
+                        .orElse(new TopicPermissionView(name, "/", "amq.topic", MATCH_ALL, MATCH_ALL)));
     }
 
-    private static boolean fits(@Nullable String wanted, String value) {
-        return wanted == null || wanted.equals(value);
+    private static boolean matches(@Nullable String filter, String value) {
+        return filter == null || filter.equals(value);
     }
 
     public boolean isEditing() {

@@ -27,13 +27,13 @@ final class UserMutations {
         return Mutation.delete(USER, "", user, path(user));
     }
 
-    static Mutation permit(String vhost, String user, PermissionDeclaration declaration) {
+    static Mutation setPermission(String vhost, String user, PermissionDeclaration declaration) {
         return Mutation.put(PERMISSION, vhost, user, ControlPath.of("permissions", vhost, user), declaration);
     }
 
-    static Mutation permit(String vhost, String user, JsonBody patterns) {
+    static Mutation setPermission(String vhost, String user, JsonBody patterns) {
         patterns.require("configure", "write", "read");
-        return permit(
+        return setPermission(
                 vhost,
                 user,
                 new PermissionDeclaration(
@@ -44,7 +44,7 @@ final class UserMutations {
         return Mutation.delete(PERMISSION, vhost, user, ControlPath.of("permissions", vhost, user));
     }
 
-    static Mutation permitTopic(String vhost, String user, TopicPermissionDeclaration declaration) {
+    static Mutation setTopicPermission(String vhost, String user, TopicPermissionDeclaration declaration) {
         return Mutation.put(
                 TOPIC_PERMISSION, vhost, user, ControlPath.of("topic-permissions", vhost, user), declaration);
     }

@@ -60,10 +60,10 @@ class UserPages {
                 .map(user -> new UserRow(
                         user,
                         permissions.stream()
-                                .filter(one -> one.user().equals(user.name()))
+                                .filter(permission -> permission.user().equals(user.name()))
                                 .toList(),
                         topics.stream()
-                                .filter(one -> one.user().equals(user.name()))
+                                .filter(permission -> permission.user().equals(user.name()))
                                 .toList()))
                 .toList();
         model.addAttribute("rows", rows);
@@ -75,7 +75,7 @@ class UserPages {
 
     @PostMapping("/users")
     @RequiresTag(Tag.ADMINISTRATOR)
-    String change(
+    String submit(
             @RequestParam Map<String, String> fields,
             @RequestParam(name = "tag", defaultValue = "") List<String> tags,
             @ModelAttribute("frame") PageFrame frame,
@@ -89,55 +89,56 @@ class UserPages {
                             "done", save(fields.containsKey("edited") ? name : name.strip(), fields, tags));
                 case "delete" -> delete(name, fields, flash);
                 case "permit" -> {
-                    permit(name, fields);
+                    setPermission(name, fields);
                     flash.addFlashAttribute("done", "The permission of " + name + " is set.");
                 }
                 case "revoke" -> revoke(name, fields, flash);
                 case "permit-topic" -> {
-                    permitTopic(name, fields);
+                    setTopicPermission(name, fields);
                     flash.addFlashAttribute("done", "The topic permission of " + name + " is set.");
                 }
                 case "revoke-topic" -> revokeTopics(name, fields, flash);
                 default -> flash.addFlashAttribute("refused", "There is no such action.");
             }
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute("refused", e.error().reason());
         }
-        return "redirect:" + back(fields);
+        return "redirect:" + returnPath(fields);
     }
 
-    private static String back(Map<String, String> fields) {
-        return Paths.vhostIfAsked(fields, fields.getOrDefault("in", "/"), "/users");
+    private static String returnPath(Map<String, String> fields) {
+        return Paths.returnPath(fields, fields.getOrDefault("in", "/"), "/users");
     }
 
     private String save(String name, Map<String, String> fields, List<String> tags) {
         String password = fields.getOrDefault("password", "");
-        UserView present =
+        UserView existing =
                 queries.find(UserMutations.path(name), UserView.class).orElse(null);
-        boolean isKept = password.isEmpty() && present != null;
-        List<String> all = tags(present, fields, tags);
+        boolean keepPassword = password.isEmpty() && existing != null;
+        List<String> mergedTags = mergeTags(existing, fields, tags);
         UserDeclaration declaration = new UserDeclaration(
                 password.isEmpty() ? null : password,
-                isKept && present != null ? present.passwordHash() : null,
-                isKept && present != null ? present.hashingAlgorithm() : null,
-                all);
+                keepPassword && existing != null ? existing.passwordHash() : null,
+                keepPassword && existing != null ? existing.hashingAlgorithm() : null,
+                mergedTags);
         commands.apply(UserMutations.save(name, declaration));
-        String saved = "User " + name + " is saved "
-                + (all.isEmpty() ? "without tags." : "with the tags: " + String.join(", ", all) + ".");
-        if (isKept) {
-            return saved + " The password is unchanged.";
+        String message = "User " + name + " is saved "
+                + (mergedTags.isEmpty() ? "without tags." : "with the tags: " + String.join(", ", mergedTags) + ".");
+        if (keepPassword) {
+            return message + " The password is unchanged.";
         }
-        return password.isEmpty() ? saved + " The user has no password, and cannot log in with one." : saved;
+        return password.isEmpty() ? message + " The user has no password, and cannot log in with one." : message;
     }
 
     /** Only a form that has shown the user's tags can take one away. They keep their order, or sessions would end. */
-    private static List<String> tags(@Nullable UserView present, Map<String, String> fields, List<String> ticked) {
-        List<String> kept = new ArrayList<>(present == null ? List.of() : present.tags());
+    private static List<String> mergeTags(
+            @Nullable UserView existing, Map<String, String> fields, List<String> checkedTags) {
+        List<String> retainedTags = new ArrayList<>(existing == null ? List.of() : existing.tags());
         if (fields.containsKey("edited")) {
-            kept.retainAll(ticked);
+            retainedTags.retainAll(checkedTags);
         }
-        List<String> typed = List.of(fields.getOrDefault("more-tags", "").split(",", -1));
-        return Stream.of(kept, ticked, typed)
+        List<String> typedTags = List.of(fields.getOrDefault("more-tags", "").split(",", -1));
+        return Stream.of(retainedTags, checkedTags, typedTags)
                 .flatMap(List::stream)
                 .map(String::strip)
                 .filter(tag -> !tag.isEmpty())
@@ -145,20 +146,20 @@ class UserPages {
                 .toList();
     }
 
-    private void permitTopic(String name, Map<String, String> fields) {
-        String in = fields.getOrDefault("in", "/");
+    private void setTopicPermission(String name, Map<String, String> fields) {
+        String vhost = fields.getOrDefault("in", "/");
         TopicPermissionDeclaration declaration = new TopicPermissionDeclaration(
                 fields.getOrDefault("exchange", ""), fields.getOrDefault("write", ""), fields.getOrDefault("read", ""));
-        commands.apply(UserMutations.permitTopic(in, name, declaration));
+        commands.apply(UserMutations.setTopicPermission(vhost, name, declaration));
     }
 
-    private void permit(String name, Map<String, String> fields) {
-        String in = fields.getOrDefault("in", "/");
+    private void setPermission(String name, Map<String, String> fields) {
+        String vhost = fields.getOrDefault("in", "/");
         PermissionDeclaration declaration = new PermissionDeclaration(
                 fields.getOrDefault("configure", ""),
                 fields.getOrDefault("write", ""),
                 fields.getOrDefault("read", ""));
-        commands.apply(UserMutations.permit(in, name, declaration));
+        commands.apply(UserMutations.setPermission(vhost, name, declaration));
     }
 
     private void delete(String name, Map<String, String> fields, RedirectAttributes flash) {
@@ -167,32 +168,32 @@ class UserPages {
                         "The user’s password and permissions are deleted, and cannot be restored.",
                         "Delete user",
                         "/users")
-                .askUnlessConfirmed(fields);
+                .requireConfirmed(fields);
         commands.apply(UserMutations.delete(name));
         flash.addFlashAttribute("done", "User " + name + " is deleted.");
     }
 
     private void revoke(String name, Map<String, String> fields, RedirectAttributes flash) {
-        String in = fields.getOrDefault("in", "");
+        String vhost = fields.getOrDefault("in", "");
         Confirmation.of(
-                        "Clear the permission of " + name + " in " + in + "?",
+                        "Clear the permission of " + name + " in " + vhost + "?",
                         "The user’s clients can no longer use this virtual host.",
                         "Clear permission",
-                        back(fields))
-                .askUnlessConfirmed(fields);
-        commands.apply(UserMutations.revoke(in, name));
-        flash.addFlashAttribute("done", "The permission of " + name + " in " + in + " is deleted.");
+                        returnPath(fields))
+                .requireConfirmed(fields);
+        commands.apply(UserMutations.revoke(vhost, name));
+        flash.addFlashAttribute("done", "The permission of " + name + " in " + vhost + " is deleted.");
     }
 
     private void revokeTopics(String name, Map<String, String> fields, RedirectAttributes flash) {
-        String in = fields.getOrDefault("in", "");
+        String vhost = fields.getOrDefault("in", "");
         Confirmation.of(
-                        "Clear all topic permissions of " + name + " in " + in + "?",
+                        "Clear all topic permissions of " + name + " in " + vhost + "?",
                         "The user may then use every routing key, at all topic exchanges there.",
                         "Clear topic permissions",
-                        back(fields))
-                .askUnlessConfirmed(fields);
-        commands.apply(UserMutations.revokeTopics(in, name));
-        flash.addFlashAttribute("done", "The topic permissions of " + name + " in " + in + " are deleted.");
+                        returnPath(fields))
+                .requireConfirmed(fields);
+        commands.apply(UserMutations.revokeTopics(vhost, name));
+        flash.addFlashAttribute("done", "The topic permissions of " + name + " in " + vhost + " are deleted.");
     }
 }

@@ -32,13 +32,13 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 class TracingPages {
     private static final String EXCHANGE = "amq.rabbitmq.trace";
     private static final String QUEUE = "leveret.trace";
-    private static final String BACK = "redirect:/tracing";
+    private static final String REDIRECT = "redirect:/tracing";
 
     /**
      * The limits keep a forgotten trace from filling a node. Its dead letters go in a circle and so are dropped: a
      * policy for all queues would otherwise put them among the real ones.
      */
-    private static final QueueDeclaration COLLECTOR = new QueueDeclaration(
+    private static final QueueDeclaration TRACE_QUEUE_DECLARATION = new QueueDeclaration(
             false,
             false,
             Map.of(
@@ -64,55 +64,57 @@ class TracingPages {
 
     @GetMapping("/tracing")
     String page(@ModelAttribute("frame") PageFrame frame, Model model) {
-        Map<String, List<BindingView>> traced = new TreeMap<>();
-        for (VhostView each : queries.list(ControlPath.of("vhosts").withoutStatistics(), VhostView.class)) {
-            if (each.isTracing() && frame.shows(each.name())) {
-                traced.put(
-                        each.name(),
+        Map<String, List<BindingView>> bindingsByVhost = new TreeMap<>();
+        for (VhostView vhost : queries.list(ControlPath.of("vhosts").withoutStatistics(), VhostView.class)) {
+            if (vhost.isTracing() && frame.shows(vhost.name())) {
+                bindingsByVhost.put(
+                        vhost.name(),
                         queries.list(
-                                ControlPath.of("exchanges", each.name(), EXCHANGE, "bindings", "source"),
+                                ControlPath.of("exchanges", vhost.name(), EXCHANGE, "bindings", "source"),
                                 BindingView.class));
             }
         }
-        model.addAttribute("traced", traced);
+        model.addAttribute("traced", bindingsByVhost);
         return "vhost/tracing";
     }
 
     @PostMapping("/tracing/start")
     String start(@RequestParam String in, @RequestParam(defaultValue = "") String pattern, RedirectAttributes flash) {
-        FormAction.runSteps(flash, made -> {
+        FormAction.runSteps(flash, completedSteps -> {
             if (!pattern.isEmpty()) {
-                commands.apply(Mutation.put("queue", in, QUEUE, collector(in), COLLECTOR));
-                made.add("The queue " + QUEUE + " is declared.");
+                commands.apply(Mutation.put("queue", in, QUEUE, traceQueuePath(in), TRACE_QUEUE_DECLARATION));
+                completedSteps.add("The queue " + QUEUE + " is declared.");
                 commands.apply(
                         BindingMutations.bind(in, EXCHANGE, "q", QUEUE, new BindingDeclaration(pattern, Map.of())));
-                made.add("It is bound with the pattern.");
+                completedSteps.add("It is bound with the pattern.");
             }
-            trace(in, true);
+            setTracing(in, true);
             return "Tracing is on in " + in + ".";
         });
-        return BACK;
+        return REDIRECT;
     }
 
     @PostMapping("/tracing/stop")
     String stop(@RequestParam String in, RedirectAttributes flash) {
         FormAction.run(flash, () -> {
-            boolean hasCopies = queries.find(collector(in).withoutStatistics(), QueueView.class)
+            boolean hasTraceQueue = queries.find(traceQueuePath(in).withoutStatistics(), QueueView.class)
                     .isPresent();
-            trace(in, false);
+            setTracing(in, false);
             return "Tracing is off in " + in + "."
-                    + (hasCopies ? " The queue " + QUEUE + " keeps its copies and patterns until you delete it." : "");
+                    + (hasTraceQueue
+                            ? " The queue " + QUEUE + " keeps its copies and patterns until you delete it."
+                            : "");
         });
-        return BACK;
+        return REDIRECT;
     }
 
-    private static ControlPath collector(String vhost) {
+    private static ControlPath traceQueuePath(String vhost) {
         return ControlPath.of("queues", vhost, QUEUE);
     }
 
-    private void trace(String vhost, boolean isOn) {
+    private void setTracing(String vhost, boolean isEnabled) {
         // This refuses a vhost that was deleted meanwhile. Saving would create it again.
         queries.get(VhostMutations.path(vhost).withoutStatistics(), VhostView.class);
-        commands.apply(VhostMutations.save(vhost, new VhostDeclaration(null, null, isOn, null)));
+        commands.apply(VhostMutations.save(vhost, new VhostDeclaration(null, null, isEnabled, null)));
     }
 }

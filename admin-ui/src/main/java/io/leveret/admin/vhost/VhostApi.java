@@ -45,13 +45,13 @@ class VhostApi {
     @GetMapping("/vhosts")
     Object vhosts(HttpServletRequest request, SignedInUser user) {
         List<VhostView> vhosts = queries.list(SampleWindows.of(request, ControlPath.of("vhosts")), VhostView.class);
-        return ListQuery.of(request).apply(VhostFilter.in(vhosts, VhostView::name, user::mayList));
+        return ListQuery.of(request).apply(VhostFilter.filter(vhosts, VhostView::name, user::mayList));
     }
 
     @GetMapping("/vhosts/{vhost}")
     Object vhost(@PathVariable String vhost, HttpServletRequest request) {
         ControlPath path = SampleWindows.of(request, VhostMutations.path(vhost));
-        return ListQuery.columns(request, ApiException.found(queries.find(path, VhostView.class)));
+        return ListQuery.selectColumns(request, ApiException.orNotFound(queries.find(path, VhostView.class)));
     }
 
     @PutMapping("/vhosts/{vhost}")
@@ -60,7 +60,7 @@ class VhostApi {
         JsonBody fields = JsonBody.of(body);
         VhostDeclaration declaration = new VhostDeclaration(
                 fields.has("description") ? fields.text("description", "") : null,
-                fields.has("tags") ? fields.words("tags") : null,
+                fields.has("tags") ? fields.stringList("tags") : null,
                 fields.has("tracing") ? Boolean.valueOf(fields.bool("tracing", false)) : null,
                 fields.has("default_queue_type") ? fields.text("default_queue_type", "") : null);
         return ApiResponses.of(commands.apply(VhostMutations.save(vhost, declaration)));
@@ -77,7 +77,7 @@ class VhostApi {
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> start(@PathVariable String vhost, @PathVariable String node) {
         VhostView view =
-                ApiException.found(queries.find(VhostMutations.path(vhost).withoutStatistics(), VhostView.class));
+                ApiException.orNotFound(queries.find(VhostMutations.path(vhost).withoutStatistics(), VhostView.class));
         if (!view.clusterState().containsKey(node)) {
             throw ApiException.badRequest("Request to node " + node + " failed with nodedown");
         }
@@ -99,7 +99,7 @@ class VhostApi {
     @GetMapping("/vhost-limits")
     Object limits(SignedInUser user) {
         List<VhostLimitsView> limits = queries.list(ControlPath.of("vhost-limits"), VhostLimitsView.class);
-        return VhostFilter.in(limits, VhostLimitsView::vhost, user::maySee);
+        return VhostFilter.filter(limits, VhostLimitsView::vhost, user::maySee);
     }
 
     @GetMapping("/vhost-limits/{vhost}")
@@ -114,12 +114,12 @@ class VhostApi {
             @PathVariable String limit,
             @RequestBody(required = false) byte @Nullable [] body) {
         Value value = new Value(JsonBody.of(body).require("value").get("value"));
-        return ApiResponses.of(commands.apply(LimitMutations.setOfVhost(vhost, limit, value)));
+        return ApiResponses.of(commands.apply(LimitMutations.setVhostLimit(vhost, limit, value)));
     }
 
     @DeleteMapping("/vhost-limits/{vhost}/{limit}")
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> clearLimit(@PathVariable String vhost, @PathVariable String limit) {
-        return ApiResponses.of(commands.apply(LimitMutations.clearOfVhost(vhost, limit)));
+        return ApiResponses.of(commands.apply(LimitMutations.clearVhostLimit(vhost, limit)));
     }
 }

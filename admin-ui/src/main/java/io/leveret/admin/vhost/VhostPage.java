@@ -37,9 +37,9 @@ class VhostPage {
 
     @GetMapping("/vhosts/{vhost}")
     String vhost(@PathVariable String vhost, @ModelAttribute("frame") PageFrame frame, Model model) {
-        NoAccessException.unlessVisible(frame.user(), vhost);
+        NoAccessException.requireVhostAccess(frame.user(), vhost);
         ControlPath path = VhostMutations.path(vhost);
-        model.addAttribute("row", new VhostRow(queries.get(path.recent(), VhostView.class)));
+        model.addAttribute("row", new VhostRow(queries.get(path.allowingCached(), VhostView.class)));
         model.addAttribute("limits", limits(vhost));
         if (frame.isAdministrator()) {
             model.addAttribute("permissions", queries.list(path.plus("permissions"), PermissionView.class));
@@ -55,19 +55,19 @@ class VhostPage {
 
     /** Takes the name from the query, for names that cannot be part of a path. */
     @GetMapping("/vhost")
-    String oddVhost(@RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
+    String vhostByQuery(@RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         return vhost(name, frame, model);
     }
 
     /** Also those that are not set, because their rows tell the use. */
     private List<LimitRow> limits(String vhost) {
-        Map<String, Integer> set = new HashMap<>();
+        Map<String, Integer> configured = new HashMap<>();
         queries.list(ControlPath.of("vhost-limits", vhost), VhostLimitsView.class)
-                .forEach(view -> set.putAll(view.value()));
+                .forEach(view -> configured.putAll(view.value()));
         LimitUsage usage = new LimitUsage(queries, queueList);
-        return LimitRow.OF_VHOSTS.stream()
+        return LimitRow.VHOST_LIMITS.stream()
                 .map(limit -> new LimitRow(
-                        "vhost", vhost, limit, set.getOrDefault(limit, NO_LIMIT), usage.ofVhost(vhost, limit)))
+                        "vhost", vhost, limit, configured.getOrDefault(limit, NO_LIMIT), usage.ofVhost(vhost, limit)))
                 .toList();
     }
 }

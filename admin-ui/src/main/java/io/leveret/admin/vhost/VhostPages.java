@@ -32,7 +32,7 @@ class VhostPages {
 
     @GetMapping("/vhosts")
     String list(@ModelAttribute("frame") PageFrame frame, Model model) {
-        List<VhostRow> rows = queries.list(ControlPath.of("vhosts").recent(), VhostView.class).stream()
+        List<VhostRow> rows = queries.list(ControlPath.of("vhosts").allowingCached(), VhostView.class).stream()
                 .filter(vhost -> frame.user().mayList(vhost.name()))
                 .map(VhostRow::new)
                 .toList();
@@ -42,7 +42,7 @@ class VhostPages {
 
     @PostMapping("/vhosts")
     @RequiresTag(Tag.ADMINISTRATOR)
-    String change(
+    String submit(
             @RequestParam Map<String, String> fields,
             @ModelAttribute("frame") PageFrame frame,
             RedirectAttributes flash) {
@@ -60,8 +60,8 @@ class VhostPages {
                         name, new VhostDeclaration(fields.getOrDefault("description", ""), null, null, null)));
                 flash.addFlashAttribute("done", "Virtual host " + name + " is saved.");
             }
-        } catch (BrokerRefusedException refused) {
-            flash.addFlashAttribute("refused", refused.error().reason());
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute("refused", e.error().reason());
         }
         return "redirect:/vhosts";
     }

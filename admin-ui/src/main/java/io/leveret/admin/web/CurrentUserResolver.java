@@ -13,7 +13,7 @@ import org.springframework.web.method.support.ModelAndViewContainer;
 
 /** Passes the {@link SignedInUser} to the methods of controllers. */
 final class CurrentUserResolver implements HandlerMethodArgumentResolver {
-    private static final SignedInUser NOBODY = new SignedInUser("", List.of(), List.of(), "", null, false);
+    private static final SignedInUser ANONYMOUS = new SignedInUser("", List.of(), List.of(), "", null, false);
 
     @Override
     public boolean supportsParameter(MethodParameter parameter) {
@@ -27,6 +27,6 @@ final class CurrentUserResolver implements HandlerMethodArgumentResolver {
             NativeWebRequest request,
             @Nullable WebDataBinderFactory binders) {
         Authentication authentication = SecurityContextHolder.getContext().getAuthentication();
-        return authentication != null && authentication.getPrincipal() instanceof SignedInUser user ? user : NOBODY;
+        return authentication != null && authentication.getPrincipal() instanceof SignedInUser user ? user : ANONYMOUS;
     }
 }

@@ -33,7 +33,7 @@ final class ForwardedHeaderValve extends ValveBase {
                 || FORWARDED.matcher(header(request, "Forwarded")).lookingAt()) {
             request.setSecure(true);
         }
-        request.setRemoteAddr(proxies.client(request.getRemoteAddr(), header(request, "X-Forwarded-For")));
+        request.setRemoteAddr(proxies.clientAddress(request.getRemoteAddr(), header(request, "X-Forwarded-For")));
         getNext().invoke(request, response);
     }
 

@@ -15,7 +15,7 @@ import org.springframework.http.HttpHeaders;
  * small, because it is passed on to nodes, sessions and the history. Any thread.
  */
 final class HeaderLimitValve extends ValveBase {
-    private static final int CHARS_MAX = 8 << 10;
+    private static final int MAX_CHARS = 8 << 10;
 
     HeaderLimitValve() {
         super(true);
@@ -32,12 +32,12 @@ final class HeaderLimitValve extends ValveBase {
                                 .length();
             }
         }
-        if (length <= CHARS_MAX) {
+        if (length <= MAX_CHARS) {
             getNext().invoke(request, response);
             return;
         }
         response.setStatus(HttpServletResponse.SC_BAD_REQUEST);
         response.setContentType("text/plain");
-        response.getWriter().print("The URL and the headers exceed the limit of " + CHARS_MAX + " bytes.\n");
+        response.getWriter().print("The URL and the headers exceed the limit of " + MAX_CHARS + " bytes.\n");
     }
 }

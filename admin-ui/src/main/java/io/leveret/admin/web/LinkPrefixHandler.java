@@ -19,7 +19,7 @@ import org.thymeleaf.templatemode.TemplateMode;
 
 /** Puts the path prefix before each link of a page as it is written out. So templates and rows write links from the root. */
 public final class LinkPrefixHandler extends AbstractTemplateHandler {
-    private static final List<String> LINKS = List.of("href", "src", "action", "formaction");
+    private static final List<String> LINK_ATTRIBUTES = List.of("href", "src", "action", "formaction");
 
     static void addTo(TemplateEngine engine) {
         engine.addDialect(new Dialect());
@@ -35,29 +35,29 @@ public final class LinkPrefixHandler extends AbstractTemplateHandler {
 
     @Override
     public void handleOpenElement(IOpenElementTag tag) {
-        super.handleOpenElement(prefixed(tag));
+        super.handleOpenElement(addPrefix(tag));
     }
 
     @Override
     public void handleStandaloneElement(IStandaloneElementTag tag) {
-        super.handleStandaloneElement(prefixed(tag));
+        super.handleStandaloneElement(addPrefix(tag));
     }
 
-    private <T extends IProcessableElementTag> T prefixed(T tag) {
+    private <T extends IProcessableElementTag> T addPrefix(T tag) {
         String prefix = getContext() instanceof IWebContext web
                 ? web.getExchange().getRequest().getApplicationPath()
                 : "";
         if (prefix == null || prefix.isEmpty()) {
             return tag;
         }
-        T changed = tag;
-        for (String name : LINKS) {
+        T result = tag;
+        for (String name : LINK_ATTRIBUTES) {
             String link = tag.getAttributeValue(name);
             if (link != null && link.startsWith("/")) {
-                changed = getContext().getModelFactory().setAttribute(changed, name, prefix + link);
+                result = getContext().getModelFactory().setAttribute(result, name, prefix + link);
             }
         }
-        return changed;
+        return result;
     }
 
     private static final class Dialect extends AbstractDialect implements IPostProcessorDialect {

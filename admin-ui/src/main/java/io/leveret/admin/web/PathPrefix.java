@@ -21,7 +21,7 @@ import org.thymeleaf.TemplateEngine;
 @Configuration(proxyBeanMethods = false)
 public class PathPrefix {
     /** Its characters need no escaping in a URL or in HTML. */
-    public static final Pattern VALID = Pattern.compile("(/[\\w~-][\\w.~-]{0,63}){1,8}");
+    public static final Pattern VALID_PREFIX = Pattern.compile("(/[\\w~-][\\w.~-]{0,63}){1,8}");
 
     @Bean
     static BeanPostProcessor prefixedLinks() {
@@ -52,10 +52,10 @@ public class PathPrefix {
 
     /** Tomcat takes rules only once the valve has started. */
     private static final class RewriteRulesValve extends RewriteValve {
-        private final String text;
+        private final String rules;
 
-        RewriteRulesValve(String text) {
-            this.text = text;
+        RewriteRulesValve(String rules) {
+            this.rules = rules;
         }
 
         @Override
@@ -63,7 +63,7 @@ public class PathPrefix {
         protected void startInternal() throws LifecycleException {
             super.startInternal();
             try {
-                setConfiguration(text);
+                setConfiguration(rules);
             } catch (Exception e) {
                 throw new LifecycleException(e);
             }
@@ -77,9 +77,9 @@ public class PathPrefix {
             HttpServletRequest http = (HttpServletRequest) request;
             String prefix = String.valueOf(http.getHeader("X-Forwarded-Prefix")).replaceFirst("/$", "");
             // A proxy that leaves the configured prefix in the path may name it all the same.
-            boolean isRemoved =
-                    VALID.matcher(prefix).matches() && http.getContextPath().isEmpty();
-            chain.doFilter(isRemoved ? new PrefixedRequest(http, prefix) : request, response);
+            boolean wasStripped = VALID_PREFIX.matcher(prefix).matches()
+                    && http.getContextPath().isEmpty();
+            chain.doFilter(wasStripped ? new PrefixedRequest(http, prefix) : request, response);
         });
         filter.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ERROR);
         filter.setOrder(Ordered.HIGHEST_PRECEDENCE);

@@ -24,7 +24,7 @@ public final class ReasonPhraseProtocol extends AnyHostName {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReasonPhraseProtocol.class);
 
-    private final @Nullable Field output;
+    private final @Nullable Field outputBufferField;
 
     /** Tomcat calls this by reflection. */
     public ReasonPhraseProtocol() {
@@ -32,10 +32,10 @@ public final class ReasonPhraseProtocol extends AnyHostName {
     }
 
     ReasonPhraseProtocol(String field) {
-        output = find(field);
+        outputBufferField = findField(field);
     }
 
-    private static @Nullable Field find(String name) {
+    private static @Nullable Field findField(String name) {
         Field field = ReflectionUtils.findField(Http11Processor.class, name, Http11OutputBuffer.class);
         if (field == null || !field.trySetAccessible()) {
             LOG.warn(
@@ -49,30 +49,31 @@ public final class ReasonPhraseProtocol extends AnyHostName {
     @Override
     protected Processor createProcessor() {
         Processor processor = super.createProcessor();
-        if (output != null && ReflectionUtils.getField(output, processor) instanceof Http11OutputBuffer plain) {
+        if (outputBufferField != null
+                && ReflectionUtils.getField(outputBufferField, processor) instanceof Http11OutputBuffer original) {
             Response response = processor.getRequest().getResponse();
-            Http11OutputBuffer worded = new ReasonPhraseOutputBuffer(response, getMaxHttpResponseHeaderSize());
-            for (OutputFilter each : plain.getFilters()) {
-                worded.addFilter(each);
+            Http11OutputBuffer replacement = new ReasonPhraseOutputBuffer(response, getMaxHttpResponseHeaderSize());
+            for (OutputFilter each : original.getFilters()) {
+                replacement.addFilter(each);
             }
-            ReflectionUtils.setField(output, processor, worded);
-            response.setOutputBuffer(worded);
+            ReflectionUtils.setField(outputBufferField, processor, replacement);
+            response.setOutputBuffer(replacement);
         }
         return processor;
     }
 
     private static final class ReasonPhraseOutputBuffer extends Http11OutputBuffer {
-        ReasonPhraseOutputBuffer(Response response, int headerBytesMax) {
-            super(response, headerBytesMax);
+        ReasonPhraseOutputBuffer(Response response, int maxHeaderBytes) {
+            super(response, maxHeaderBytes);
         }
 
         @Override
         public void sendStatus(int status) {
             super.sendStatus(status);
-            HttpStatus known = HttpStatus.resolve(status);
-            if (known != null) {
+            HttpStatus httpStatus = HttpStatus.resolve(status);
+            if (httpStatus != null) {
                 headerBuffer.position(headerBuffer.position() - LINE_END.length());
-                write((known.getReasonPhrase() + LINE_END).getBytes(StandardCharsets.US_ASCII));
+                write((httpStatus.getReasonPhrase() + LINE_END).getBytes(StandardCharsets.US_ASCII));
             }
         }
     }

@@ -24,7 +24,7 @@ public final class TrustedProxies {
      *
      * @param forwardedFor the values of all {@code X-Forwarded-For} headers, separated by commas
      */
-    String client(String peer, String forwardedFor) {
+    String clientAddress(String peer, String forwardedFor) {
         String[] hops = forwardedFor.isBlank() ? new String[0] : forwardedFor.split(",", -1);
         String client = peer;
         for (int i = hops.length - 1; i >= 0 && isTrusted(client); i--) {
@@ -44,7 +44,7 @@ public final class TrustedProxies {
     }
 
     private static String withoutPort(String hop) {
-        Matcher parts = WITH_PORT.matcher(hop);
-        return parts.matches() ? parts.group(hop.startsWith("[") ? 2 : 1) : hop;
+        Matcher matcher = WITH_PORT.matcher(hop);
+        return matcher.matches() ? matcher.group(hop.startsWith("[") ? 2 : 1) : hop;
     }
 }

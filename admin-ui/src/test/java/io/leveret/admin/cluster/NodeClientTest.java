@@ -191,7 +191,7 @@ class NodeClientTest {
         NodeMonitor watch =
                 new NodeMonitor(client(FakeNode.SECRET, first.address(), second.address()), Clock.systemUTC());
         assertThat(watch.read().absence(Samples.N1).led()).isNull();
-        watch.look();
+        watch.poll();
         ClusterState state = watch.read();
         assertThat(state.hasMajority()).isTrue();
         assertThat(state.absence(Samples.N1)).isNull();

@@ -22,7 +22,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 /** The database of the history, as the application configures it, on a disk that is full for a while. */
 class FullDiskTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @AfterEach
     void emptyDisk() {
@@ -35,7 +35,7 @@ class FullDiskTest {
         new ApplicationContextRunner()
                 .withInitializer(new ConfigDataApplicationContextInitializer())
                 .withConfiguration(AutoConfigurations.of(DataSourceAutoConfiguration.class))
-                .withPropertyValues("spring.datasource.url=jdbc:h2:fillable:" + folder + "/history")
+                .withPropertyValues("spring.datasource.url=jdbc:h2:fillable:" + directory + "/history")
                 .run(context -> {
                     DataSource database = context.getBean(DataSource.class);
                     try (Connection connection = database.getConnection();

@@ -20,14 +20,14 @@ class PasswordRedactorTest {
                 "a@b and c:d                      | a@b and c:d"
             })
     void aPasswordInAUriIsHidden(String text, String shown) {
-        assertThat(PasswordRedactor.hiddenIn(text)).isEqualTo(shown);
+        assertThat(PasswordRedactor.redact(text)).isEqualTo(shown);
     }
 
     @Test
     void aPasswordIsHiddenAnywhereInAnObject() {
         String json = "{\"value\":{\"uri\":[\"amqp://u:sec\\\"ret@h\"],\"src-uri\":\"amqp://u:secret@h\",\"n\":1},"
                 + "\"password_hash\":\"secret\"}";
-        assertThat(PasswordRedactor.hiddenInJson(json))
+        assertThat(PasswordRedactor.redactJson(json))
                 .doesNotContain("secret")
                 .doesNotContain("ret@")
                 .contains("\"n\":1", "\"src-uri\":\"amqp://u:(not stored)@h\"");

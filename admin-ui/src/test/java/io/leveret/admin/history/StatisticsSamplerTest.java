@@ -47,22 +47,22 @@ class StatisticsSamplerTest extends AdminTest {
     @ParameterizedTest
     @CsvSource({"2999, 6", "3000, 3", "50000, 2"})
     void manyQueuesAreReadLessOften(int queues, int samplesInSixTurns) {
-        ObjectNode overview = (ObjectNode) Json.tree(Samples.overview());
+        ObjectNode overview = (ObjectNode) Json.toTree(Samples.overview());
         overview.withObjectProperty("object_totals").put("queues", queues);
         NODE.shows("/overview", overview);
-        int before = statistics.over(Duration.ofMinutes(10)).size();
+        int before = statistics.samplesForLast(Duration.ofMinutes(10)).size();
         for (int turn = 0; turn < 6; turn++) {
-            statistics.measure();
+            statistics.poll();
         }
-        assertThat(statistics.over(Duration.ofMinutes(10))).hasSize(before + samplesInSixTurns);
+        assertThat(statistics.samplesForLast(Duration.ofMinutes(10))).hasSize(before + samplesInSixTurns);
     }
 
     @Test
     void samplesAreStoredAtMostOnceAMinute() {
-        int before = statistics.over(Duration.ofMinutes(10)).size();
-        statistics.measure();
-        statistics.measure();
-        List<StatisticsSample.Sample> recent = statistics.over(Duration.ofMinutes(10));
+        int before = statistics.samplesForLast(Duration.ofMinutes(10)).size();
+        statistics.poll();
+        statistics.poll();
+        List<StatisticsSample.Sample> recent = statistics.samplesForLast(Duration.ofMinutes(10));
         assertThat(recent.size()).isGreaterThanOrEqualTo(before + 2);
         StatisticsSample.Sample last = recent.get(recent.size() - 1);
         assertThat(last.ready()).isEqualTo(12_580);
@@ -76,24 +76,24 @@ class StatisticsSamplerTest extends AdminTest {
         StatisticsSample.Sample now = measured();
         samples.save(new StatisticsSample(at(now, Duration.ofMinutes(30))));
         samples.save(new StatisticsSample(at(now, Duration.ofHours(3))));
-        assertThat(statistics.over(Duration.ofHours(1))).hasSize(1);
-        assertThat(statistics.over(Duration.ofDays(1))).hasSize(2);
+        assertThat(statistics.samplesForLast(Duration.ofHours(1))).hasSize(1);
+        assertThat(statistics.samplesForLast(Duration.ofDays(1))).hasSize(2);
         samples.deleteOlderThan(now.takenAt().minus(Duration.ofHours(1)));
-        assertThat(statistics.over(Duration.ofDays(1))).hasSize(1);
+        assertThat(statistics.samplesForLast(Duration.ofDays(1))).hasSize(1);
     }
 
     @Test
     void noSampleIsTakenWithoutAnAnswer() {
-        int before = statistics.over(Duration.ofMinutes(10)).size();
+        int before = statistics.samplesForLast(Duration.ofMinutes(10)).size();
         NODE.on("GET /overview", request -> FakeNode.refused(503, "unavailable", "no majority"));
-        statistics.measure();
-        assertThat(statistics.over(Duration.ofMinutes(10))).hasSize(before);
+        statistics.poll();
+        assertThat(statistics.samplesForLast(Duration.ofMinutes(10))).hasSize(before);
     }
 
     private StatisticsSample.Sample measured() {
-        statistics.measure();
+        statistics.poll();
         samples.deleteAll();
-        List<StatisticsSample.Sample> recent = statistics.over(Duration.ofMinutes(10));
+        List<StatisticsSample.Sample> recent = statistics.samplesForLast(Duration.ofMinutes(10));
         return recent.get(recent.size() - 1);
     }
 

@@ -85,9 +85,9 @@ class TimelineImporterTest extends AdminTest {
     @Test
     void theNodesEntryReplacesTheAdminsRowWhicheverEndsFirst() {
         Mutation delete = Mutation.delete("policy", "/", "old", ControlPath.of("policies"));
-        table.begin(new Change("1", Instant.EPOCH, "ops", "api", delete, null));
-        table.copy(List.of(policy("1", 1, "api", DONE)));
-        table.end("1", row -> row.ended(Change.Outcome.UNKNOWN, "no answer", null));
+        table.insert(new Change("1", Instant.EPOCH, "ops", "api", delete, null));
+        table.importEntries(List.of(policy("1", 1, "api", DONE)));
+        table.complete("1", row -> row.complete(Change.Outcome.UNKNOWN, "no answer", null));
 
         assertThat(history.newest(9)).singleElement().matches(ChangeRow::isDone);
     }
@@ -96,8 +96,8 @@ class TimelineImporterTest extends AdminTest {
     void aChangeThatThisAdminSentBeforeItsUpgradeIsListedOnce() {
         sql.update(INSERT_OF_1_0_0);
         List<TimelineEntry> entries = List.of(policy("1", 1_200, "admin", DONE), policy("2", 1_300, "admin", DONE));
-        table.copy(entries);
-        table.copy(entries);
+        table.importEntries(entries);
+        table.importEntries(entries);
 
         assertThat(history.newest(9)).extracting(ChangeRow::who).containsExactlyInAnyOrder("ops, by API", "ops");
     }
@@ -105,21 +105,21 @@ class TimelineImporterTest extends AdminTest {
     @Test
     void aFullTopicLosesItsOldestRowsAndNoOthers() {
         sql.update(INSERT_OF_1_0_0);
-        table.copy(List.of(failover(List.of())));
+        table.importEntries(List.of(failover(List.of())));
         sql.update("""
                 insert into change_made (made_at, listed_at, topic, user_name, via, verb, kind, vhost, name, outcome)
-                select now(), dateadd(second, x, now()), 'settings', '', '', '', '', '', '', 'DONE' from system_range(1, ?)""", HistoryWriter.ROWS_MAX);
-        table.copy(List.of(policy("oldest", 1, "api", DONE)));
+                select now(), dateadd(second, x, now()), 'settings', '', '', '', '', '', '', 'DONE' from system_range(1, ?)""", HistoryWriter.MAX_ROWS);
+        table.importEntries(List.of(policy("oldest", 1, "api", DONE)));
 
         table.prune();
 
-        assertThat(changes.count()).isEqualTo(HistoryWriter.ROWS_MAX + 2L);
+        assertThat(changes.count()).isEqualTo(HistoryWriter.MAX_ROWS + 2L);
         assertThat(changes.findByEntryId("oldest")).isEmpty();
     }
 
     @Test
     void aFailoverShowsEachUserTheQueuesOfTheirOwnVhosts() throws Exception {
-        table.copy(List.of(
+        table.importEntries(List.of(
                 failover(List.of(
                         new QueueSet("promoted", "/", 2, List.of("mine")),
                         new QueueSet("promoted", "foreign", 40, List.of("theirs")),
@@ -138,7 +138,8 @@ class TimelineImporterTest extends AdminTest {
 
     @Test
     void aPolicyWhoseEarlierVersionIsUnknownHasNoUndo() {
-        table.copy(List.of(policy("1", 1, "api", new Result("done", null, Result.NOT_STORED, "{\"priority\":1}"))));
+        table.importEntries(
+                List.of(policy("1", 1, "api", new Result("done", null, Result.NOT_STORED, "{\"priority\":1}"))));
 
         assertThat(history.newest(1)).singleElement().matches(row -> !row.mayRollBack());
     }

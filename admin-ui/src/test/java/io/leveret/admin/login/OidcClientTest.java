@@ -36,7 +36,7 @@ class OidcClientTest {
     }
 
     private static OidcClient.Redirect begin(OidcClient client) {
-        return client.begin(new MockHttpServletRequest(), ADMIN + "/mq/callback", true, false);
+        return client.startLogin(new MockHttpServletRequest(), ADMIN + "/mq/callback", true, false);
     }
 
     @ParameterizedTest
@@ -50,7 +50,7 @@ class OidcClientTest {
         String idToken = FakeProvider.signed(provider.claims(asked.get("nonce")), provider.key);
         provider.tokenResponse = Map.of("token_type", "Bearer", "access_token", "a", "id_token", idToken);
 
-        assertThat(client.finish(redirect.pending(), "c").accessToken()).isEqualTo("a");
+        assertThat(client.finishLogin(redirect.pending(), "c").accessToken()).isEqualTo("a");
         assertThat(client.renew("login", "r", ADMIN)).isPresent();
         assertThat(asked.containsKey("resource")).isEqualTo(hasResource);
         assertThat(provider.origins).hasSize(origins).allMatch(ADMIN::equals);
@@ -67,7 +67,7 @@ class OidcClientTest {
                 logins.submit(() -> begin(client));
             }
             assertThatThrownBy(() -> logins.take().get()).hasMessageContaining("20 logins are waiting");
-            assertThatThrownBy(() -> client.finish(new PendingLogin("s", "n", "v", ADMIN, true, false), "c"))
+            assertThatThrownBy(() -> client.finishLogin(new PendingLogin("s", "n", "v", ADMIN, true, false), "c"))
                     .hasMessageContaining("20 logins are waiting");
         } finally {
             provider.responding.complete(true);

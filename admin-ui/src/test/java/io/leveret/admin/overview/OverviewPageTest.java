@@ -39,8 +39,8 @@ class OverviewPageTest extends AdminTest {
 
     @Test
     void httpIsThePortOfTheAdmin() throws Exception {
-        ObjectNode overview = (ObjectNode) Json.tree(Samples.overview());
-        overview.set("listeners", Json.tree(List.of(new ListenerView(Samples.N1, "http", "::", 15681))));
+        ObjectNode overview = (ObjectNode) Json.toTree(Samples.overview());
+        overview.set("listeners", Json.toTree(List.of(new ListenerView(Samples.N1, "http", "::", 15681))));
         NODE.shows("/overview", overview);
 
         assertThat(overview())
@@ -49,7 +49,7 @@ class OverviewPageTest extends AdminTest {
 
     @Test
     void withoutMonitoringTheChartsAreThoseOfTheUsersVhosts() throws Exception {
-        ObjectNode overview = (ObjectNode) Json.tree(Samples.overview());
+        ObjectNode overview = (ObjectNode) Json.toTree(Samples.overview());
         overview.withObject("/queue_totals").set("messages_ready_details", details(4_321, 4_000, 3_000));
         overview.withObject("/message_stats").put("publish", 3_080).set("publish_details", details(3_080, 3_080, 0));
         NODE.shows(FakeCluster.OVERVIEW_WITH_SAMPLES, overview);
@@ -66,14 +66,14 @@ class OverviewPageTest extends AdminTest {
 
     /** Samples at intervals of 20 seconds, the newest first. */
     private static JsonNode details(long... values) {
-        return Json.tree(new Rate(
+        return Json.toTree(new Rate(
                 0,
                 new io.leveret.model.view.Samples(
                         1_000_000, 20_000, LongStream.of(values).boxed().toList())));
     }
 
     private static ObjectNode node(String name) {
-        return (ObjectNode) Json.tree(Samples.node(name, true));
+        return (ObjectNode) Json.toTree(Samples.node(name, true));
     }
 
     private String overview() throws Exception {

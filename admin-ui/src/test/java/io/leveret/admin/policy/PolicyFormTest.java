@@ -20,7 +20,7 @@ class PolicyFormTest {
                 row("ha-params", "rabbit1@a, rabbit2@a"),
                 row("message-ttl", " 60000 "),
                 row("ha-replace-lost", "false"));
-        assertThat(form.checked(false).faults()).isEmpty();
+        assertThat(form.validate(false).faults()).isEmpty();
         assertThat(form.body())
                 .isEqualTo(Map.of(
                         "pattern",
@@ -70,11 +70,11 @@ class PolicyFormTest {
     @Test
     void aListMayBeJson() {
         PolicyForm form = form(row("ha-mode", "nodes"), row("ha-params", " ['rabbit1@a', \"rabbit2@a\",] "));
-        assertThat(form.checked(false).faults()).isEmpty();
+        assertThat(form.validate(false).faults()).isEmpty();
         assertThat(form.body().get("definition"))
                 .isEqualTo(Map.of("ha-mode", "nodes", "ha-params", List.of("rabbit1@a", "rabbit2@a")));
         assertThat(form(row("ha-mode", "nodes"), row("ha-params", "[rabbit1@a]"))
-                        .checked(false)
+                        .validate(false)
                         .faults())
                 .extracting(PolicyForm.FieldError::sentence)
                 .containsExactly("ha-params: “[rabbit1@a]” is not a JSON list: line 1, column 2: unexpected 'rabbit1', "
@@ -115,7 +115,7 @@ class PolicyFormTest {
                                 DefinitionRow.of("ha-mode", "exactly", DefinitionRow.Type.STRING),
                                 DefinitionRow.of("ha-params", "0", DefinitionRow.Type.STRING)),
                         List.of())
-                .checked(false);
+                .validate(false);
         assertThat(form.faults())
                 .extracting(PolicyForm.FieldError::field)
                 .containsExactly("e-name", "e-pat", "e-prio", "e-v1");
@@ -128,7 +128,7 @@ class PolicyFormTest {
     @Test
     void valuesOfAWrongTypeAreReportedFirst() {
         PolicyForm form = form(row("message-ttl", "soon"), row("", "5"), row("ha-replace-lost", "b"))
-                .checked(false);
+                .validate(false);
         assertThat(form.faults())
                 .extracting(PolicyForm.FieldError::sentence)
                 .containsExactly(
@@ -139,8 +139,8 @@ class PolicyFormTest {
 
     @Test
     void anOperatorPolicyAcceptsOnlyItsKeys() {
-        assertThat(form(row("max-length", "5")).checked(true).isFaulty()).isFalse();
-        assertThat(form(row("queue-mode", "lazy")).checked(true).isFaulty()).isTrue();
+        assertThat(form(row("max-length", "5")).validate(true).isFaulty()).isFalse();
+        assertThat(form(row("queue-mode", "lazy")).validate(true).isFaulty()).isTrue();
     }
 
     @Test
@@ -148,7 +148,7 @@ class PolicyFormTest {
         PolicyHints.groups(false).get(0).hints().stream()
                 .filter(hint -> !hint.adds().endsWith("="))
                 .forEach(hint -> assertThat(
-                                form().add(hint.adds()).checked(false).faults())
+                                form().add(hint.adds()).validate(false).faults())
                         .as(hint.text())
                         .isEmpty());
     }

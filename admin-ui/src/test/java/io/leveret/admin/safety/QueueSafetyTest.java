@@ -98,7 +98,7 @@ class QueueSafetyTest {
     }
 
     private static NodeView paused(String name) {
-        return Json.view(((ObjectNode) Json.tree(Samples.node(name, true))).put("paused", true), NodeView.class);
+        return Json.fromTree(((ObjectNode) Json.toTree(Samples.node(name, true))).put("paused", true), NodeView.class);
     }
 
     /** The first node is the Raft leader. */

@@ -57,7 +57,7 @@ class LargeBodiesTest extends WithoutBrowserTest {
     @Test
     void aUserMaySendALargeFormAlsoToAnotherAdmin() throws Exception {
         PageClient guest = PageClient.loggedIn(port, "guest");
-        String form = "name=large&description=" + "x".repeat(2 * RequestBodyLimiter.SMALL_BYTES);
+        String form = "name=large&description=" + "x".repeat(2 * RequestBodyLimiter.SMALL_BODY_BYTES);
 
         assertThat(guest.post("/vhosts", form).statusCode()).isEqualTo(302);
         guest.meetAnotherAdmin();
@@ -68,14 +68,15 @@ class LargeBodiesTest extends WithoutBrowserTest {
     @Test
     void largeBodiesTakeTurnsAndSmallOnesNeverWait() {
         RequestBodyLimiter memory = new RequestBodyLimiter(256 * MIB, Duration.ZERO);
-        try (RequestBodyLimiter.Reservation first = memory.share()) {
-            first.take(19 * MIB);
+        try (RequestBodyLimiter.Reservation first = memory.newReservation()) {
+            first.reserve(19 * MIB);
 
-            memory.share().take(RequestBodyLimiter.SMALL_BYTES);
-            assertThatThrownBy(() -> memory.share().take(MIB)).hasMessageContaining("too many large requests");
+            memory.newReservation().reserve(RequestBodyLimiter.SMALL_BODY_BYTES);
+            assertThatThrownBy(() -> memory.newReservation().reserve(MIB))
+                    .hasMessageContaining("too many large requests");
         }
-        assertThatThrownBy(() -> memory.share().take(40 * MIB)).hasMessageContaining("a heap of 320 MiB");
-        memory.share().take(19 * MIB);
+        assertThatThrownBy(() -> memory.newReservation().reserve(40 * MIB)).hasMessageContaining("a heap of 320 MiB");
+        memory.newReservation().reserve(19 * MIB);
     }
 
     @Test

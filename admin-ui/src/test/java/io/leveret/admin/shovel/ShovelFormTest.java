@@ -43,13 +43,13 @@ class ShovelFormTest {
         expected.remove("prefetch-count");
         expected.putAll(
                 Map.of("src-prefetch-count", 20L, "src-delete-after", "queue-length", "dest-exchange-key", "k"));
-        assertThat(form.with(fields)).isEqualTo(expected);
+        assertThat(form.merge(fields)).isEqualTo(expected);
     }
 
     @Test
     void aStoredPasswordIsNotSentToAnotherHost() {
         Map<String, String> fields = fields();
         fields.put("src-uri", form.field("src-uri").replace("@b", "@c"));
-        assertThatThrownBy(() -> form.with(fields)).hasMessageContaining("needs its password again");
+        assertThatThrownBy(() -> form.merge(fields)).hasMessageContaining("needs its password again");
     }
 }

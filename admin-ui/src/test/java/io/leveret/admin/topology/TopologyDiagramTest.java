@@ -56,8 +56,9 @@ class TopologyDiagramTest {
 
     @Test
     void aLongNameKeepsBothEndsAndWholeCharacters() {
-        assertThat(TopologyDiagram.cut("shop" + "x".repeat(247) + "0815", 9)).isEqualTo("shop…0815");
-        assertThat(TopologyDiagram.cut("🐇".repeat(9), 10)).isEqualTo("🐇🐇…🐇🐇");
-        assertThat(TopologyDiagram.cut("123456789", 9)).isEqualTo("123456789");
+        assertThat(TopologyDiagram.abbreviate("shop" + "x".repeat(247) + "0815", 9))
+                .isEqualTo("shop…0815");
+        assertThat(TopologyDiagram.abbreviate("🐇".repeat(9), 10)).isEqualTo("🐇🐇…🐇🐇");
+        assertThat(TopologyDiagram.abbreviate("123456789", 9)).isEqualTo("123456789");
     }
 }

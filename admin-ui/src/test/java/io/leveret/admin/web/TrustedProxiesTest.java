@@ -25,7 +25,7 @@ class TrustedProxiesTest {
             127.0.0.1             | 127.0.0.1       | 127.0.0.1,                       | 0.0.0.0
             """)
     void theLastHopThatIsNoTrustedProxyIsTheClient(String trusted, String peer, String header, String client) {
-        assertThat(new TrustedProxies(trusted).client(peer, header)).isEqualTo(client);
+        assertThat(new TrustedProxies(trusted).clientAddress(peer, header)).isEqualTo(client);
     }
 
     @ParameterizedTest

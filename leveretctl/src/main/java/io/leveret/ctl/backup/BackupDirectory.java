@@ -40,16 +40,16 @@ import tools.jackson.databind.node.ObjectNode;
 public final class BackupDirectory {
     public static final String DEFINITIONS = "definitions.json";
     private static final String MANIFEST = "manifest.json";
-    private static final String SUMS = "SHA256SUMS";
-    private static final String GAP = "  ";
+    private static final String CHECKSUM_FILE = "SHA256SUMS";
+    private static final String CHECKSUM_SEPARATOR = "  ";
     /** Format 1 has no delayed messages and none of more than 32 MiB, and is otherwise the same. */
     private static final int FORMAT = 2;
 
-    private final Path folder;
-    private final Map<String, String> sums = new LinkedHashMap<>();
+    private final Path directory;
+    private final Map<String, String> checksums = new LinkedHashMap<>();
 
-    public BackupDirectory(Path folder) {
-        this.folder = folder;
+    public BackupDirectory(Path directory) {
+        this.directory = directory;
     }
 
     /** What a backup contains. @param id tells a cluster whether it has restored this backup before */
@@ -58,12 +58,12 @@ public final class BackupDirectory {
             return queues.stream().mapToLong(SavedQueue::messages).sum();
         }
 
-        public String content() {
+        public String describeContent() {
             return "the definitions, and " + messages() + " messages in " + queues.size() + " queues";
         }
 
         public ObjectNode counts(String result) {
-            return ValueFormatter.NODES
+            return ValueFormatter.NODE_FACTORY
                     .objectNode()
                     .put("result", result)
                     .put("queues", queues.size())
@@ -76,25 +76,25 @@ public final class BackupDirectory {
 
     /** Makes the folder, which must be new or empty. */
     public void create() throws IOException {
-        createFolders(folder.toAbsolutePath());
-        try (Stream<Path> files = Files.list(folder)) {
+        createDirectories(directory.toAbsolutePath());
+        try (Stream<Path> files = Files.list(directory)) {
             if (files.findAny().isPresent()) {
-                boolean isUnfinished =
-                        Files.exists(folder.resolve(DEFINITIONS)) && Files.notExists(folder.resolve(SUMS));
+                boolean isUnfinished = Files.exists(directory.resolve(DEFINITIONS))
+                        && Files.notExists(directory.resolve(CHECKSUM_FILE));
                 throw CtlException.error(
-                        CtlException.DATA,
-                        folder + " is not empty"
+                        CtlException.DATA_ERROR,
+                        directory + " is not empty"
                                 + (isUnfinished ? ": it has an unfinished backup, which cannot be restored" : "")
                                 + ". Use a new directory for each backup.");
             }
         }
     }
 
-    private void createFolders(Path wanted) throws IOException {
-        Path parent = wanted.getParent();
-        if (parent != null && !Files.isDirectory(wanted)) {
-            createFolders(parent);
-            Files.createDirectories(wanted);
+    private void createDirectories(Path path) throws IOException {
+        Path parent = path.getParent();
+        if (parent != null && !Files.isDirectory(path)) {
+            createDirectories(parent);
+            Files.createDirectories(path);
             fsync(parent);
         }
     }
@@ -112,13 +112,13 @@ public final class BackupDirectory {
         } catch (JacksonIOException e) {
             throw e.getCause();
         }
-        sums.put(name, HexFormat.of().formatHex(digest.digest()));
+        checksums.put(name, HexFormat.of().formatHex(digest.digest()));
     }
 
     /** Takes a file out of the backup again. */
     public void remove(String name) throws IOException {
-        Files.delete(folder.resolve(name));
-        sums.remove(name);
+        Files.delete(directory.resolve(name));
+        checksums.remove(name);
     }
 
     /** Makes the backup complete and durable. */
@@ -126,22 +126,22 @@ public final class BackupDirectory {
         Manifest manifest =
                 new Manifest(FORMAT, UUID.randomUUID().toString(), Instant.now().toString(), queues);
         write(MANIFEST, List.of(manifest).iterator());
-        String lines = sums.entrySet().stream()
-                .map(each -> each.getValue() + GAP + each.getKey() + "\n")
+        String lines = checksums.entrySet().stream()
+                .map(entry -> entry.getValue() + CHECKSUM_SEPARATOR + entry.getKey() + "\n")
                 .collect(Collectors.joining());
-        try (FileChannel file = newFile(SUMS)) {
+        try (FileChannel file = newFile(CHECKSUM_FILE)) {
             Channels.newOutputStream(file).write(lines.getBytes(StandardCharsets.UTF_8));
             file.force(true);
         }
-        fsync(folder);
+        fsync(directory);
         return manifest;
     }
 
     private void fsync(Path directory) throws IOException {
         // Windows cannot open a folder.
         if (isPosix()) {
-            try (FileChannel names = FileChannel.open(directory)) {
-                names.force(true);
+            try (FileChannel channel = FileChannel.open(directory)) {
+                channel.force(true);
             }
         }
     }
@@ -154,76 +154,78 @@ public final class BackupDirectory {
         Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         return isPosix()
                 ? FileChannel.open(
-                        folder.resolve(name),
+                        directory.resolve(name),
                         options,
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
-                : FileChannel.open(folder.resolve(name), options);
+                : FileChannel.open(directory.resolve(name), options);
     }
 
     private boolean isPosix() {
-        return folder.getFileSystem().supportedFileAttributeViews().contains("posix");
+        return directory.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
     /** Checks every file. The command fails unless the backup is whole. */
     public Manifest verify() throws IOException {
-        if (!Files.exists(folder.resolve(SUMS))) {
-            throw unusable("it has no " + SUMS + ", so it was not finished");
+        if (!Files.exists(directory.resolve(CHECKSUM_FILE))) {
+            throw invalidBackup("it has no " + CHECKSUM_FILE + ", so it was not finished");
         }
-        for (String line : Files.readAllLines(folder.resolve(SUMS), StandardCharsets.ISO_8859_1)) {
-            String[] parts = line.split(GAP, 2);
-            sums.put(parts[parts.length - 1], parts[0]);
+        for (String line : Files.readAllLines(directory.resolve(CHECKSUM_FILE), StandardCharsets.ISO_8859_1)) {
+            String[] parts = line.split(CHECKSUM_SEPARATOR, 2);
+            checksums.put(parts[parts.length - 1], parts[0]);
         }
-        check(MANIFEST);
+        verifyChecksum(MANIFEST);
         JsonNode json = read(MANIFEST);
         int format = json.path("format").asInt(0);
         if (format < 1 || format > FORMAT) {
-            throw unusable("it has format " + json.path("format") + ", and this version reads formats 1 to " + FORMAT);
+            throw invalidBackup(
+                    "it has format " + json.path("format") + ", and this version reads formats 1 to " + FORMAT);
         }
-        for (String name : sums.keySet()) {
-            check(name);
+        for (String name : checksums.keySet()) {
+            verifyChecksum(name);
         }
         Manifest manifest = ControlClient.JSON.treeToValue(json, Manifest.class);
-        if (!sums.containsKey(DEFINITIONS)
-                || !manifest.queues().stream().map(SavedQueue::file).allMatch(sums::containsKey)) {
-            throw unusable(SUMS + " does not list all files");
+        if (!checksums.containsKey(DEFINITIONS)
+                || !manifest.queues().stream().map(SavedQueue::file).allMatch(checksums::containsKey)) {
+            throw invalidBackup(CHECKSUM_FILE + " does not list all files");
         }
         return manifest;
     }
 
-    private void check(String name) throws IOException {
-        if (!name.matches("[\\w.-]+") || !Files.isRegularFile(folder.resolve(name))) {
-            throw unusable(name + " is missing");
+    private void verifyChecksum(String name) throws IOException {
+        if (!name.matches("[\\w.-]+") || !Files.isRegularFile(directory.resolve(name))) {
+            throw invalidBackup(name + " is missing");
         }
         MessageDigest digest = sha256();
-        Files.copy(folder.resolve(name), new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-        if (!HexFormat.of().formatHex(digest.digest()).equals(sums.get(name))) {
-            throw unusable(name + " does not match its checksum");
+        Files.copy(directory.resolve(name), new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        if (!HexFormat.of().formatHex(digest.digest()).equals(checksums.get(name))) {
+            throw invalidBackup(name + " does not match its checksum");
         }
     }
 
-    private CtlException unusable(String why) {
+    private CtlException invalidBackup(String reason) {
         return CtlException.error(
-                CtlException.DATA,
-                "The backup in " + folder + " cannot be used: " + why + ". Nothing was restored. Use another backup.");
+                CtlException.DATA_ERROR,
+                "The backup in " + directory + " cannot be used: " + reason
+                        + ". Nothing was restored. Use another backup.");
     }
 
     JsonNode read(String name) throws IOException {
-        return ControlClient.JSON.readTree(Files.readAllBytes(folder.resolve(name)));
+        return ControlClient.JSON.readTree(Files.readAllBytes(directory.resolve(name)));
     }
 
     /**
      * Reads the messages of a queue, one page at a time.
      *
-     * @param goesOn gets the number of a page's first message, from 1, and the page; false ends the reading
+     * @param pageHandler gets the number of a page's first message, from 1, and the page; false ends the reading
      */
-    void readPages(SavedQueue queue, BiPredicate<Long, JsonNode> goesOn) throws IOException {
-        try (JsonParser pages = ControlClient.JSON.parser(Files.newInputStream(folder.resolve(queue.file())))) {
-            for (long first = 1; pages.nextToken() != null; ) {
-                JsonNode page = Json.read(pages);
-                if (!goesOn.test(first, page)) {
+    void readPages(SavedQueue queue, BiPredicate<Long, JsonNode> pageHandler) throws IOException {
+        try (JsonParser parser = ControlClient.JSON.parser(Files.newInputStream(directory.resolve(queue.file())))) {
+            for (long firstMessageNumber = 1; parser.nextToken() != null; ) {
+                JsonNode page = Json.read(parser);
+                if (!pageHandler.test(firstMessageNumber, page)) {
                     return;
                 }
-                first += page.size();
+                firstMessageNumber += page.size();
             }
         } catch (JacksonException e) {
             throw new IOException(queue.file() + " cannot be read", e);

@@ -22,79 +22,80 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class BackupRestorer {
     /** A plain import would skip server-named queues. */
-    private static final String IMPORT = "/definitions?restore=true";
+    private static final String IMPORT_PATH = "/definitions?restore=true";
 
-    private static final int DECLARATIONS_MAX = 3;
+    private static final int MAX_REDECLARATIONS = 3;
 
-    private final Invocation call;
-    private final BackupDirectory folder;
+    private final Invocation invocation;
+    private final BackupDirectory directory;
     private final Manifest manifest;
-    private final String mark;
+    private final String progressParameter;
 
-    public BackupRestorer(Invocation call, BackupDirectory folder, Manifest manifest) {
-        this.call = call;
-        this.folder = folder;
+    public BackupRestorer(Invocation invocation, BackupDirectory directory, Manifest manifest) {
+        this.invocation = invocation;
+        this.directory = directory;
         this.manifest = manifest;
-        this.mark = "leveret-restore-" + manifest.id();
+        this.progressParameter = "leveret-restore-" + manifest.id();
     }
 
     public void run() throws IOException {
-        JsonNode earlier = earlierRun();
+        JsonNode previousRun = loadPreviousRun();
         // Every parser of JSON keeps 53 bits.
-        long id = earlier.path("id").asLong(new SecureRandom().nextLong(1L << 53));
+        long id = previousRun.path("id").asLong(new SecureRandom().nextLong(1L << 53));
         // Release 0.3.0 noted how many queues it had finished, and no id.
-        int finished = earlier.path("queues").asInt(0);
-        JsonNode definitions = folder.read(BackupDirectory.DEFINITIONS);
+        int finishedQueues = previousRun.path("queues").asInt(0);
+        JsonNode definitions = directory.read(BackupDirectory.DEFINITIONS);
         Set<List<String>> temporary = temporaryQueues(definitions);
         List<QueueRestorer> queues = manifest.queues().stream()
-                .skip(finished)
-                .map(each -> new QueueRestorer(call, each, id, temporary.contains(nameOf(each))))
+                .skip(finishedQueues)
+                .map(queue -> new QueueRestorer(invocation, queue, id, temporary.contains(nameOf(queue))))
                 .toList();
-        if (!earlier.has("id")) {
+        if (!previousRun.has("id")) {
             queues.forEach(BackupRestorer::requireEmpty);
         }
-        ControlClient.accepted(call.client().ask("POST", IMPORT, withoutBridges(definitions)));
-        note(id, finished, false);
+        ControlClient.requireOk(invocation.client().request("POST", IMPORT_PATH, withoutBridges(definitions)));
+        saveProgress(id, finishedQueues, false);
         for (QueueRestorer queue : queues) {
-            fill(queue, definitions);
-            if (queue.hasEnded()) {
-                call.warn(queue.report());
+            restoreQueue(queue, definitions);
+            if (queue.isAutoDeleted()) {
+                invocation.warn(queue.report());
             } else {
-                call.say(queue.report());
+                invocation.printInfo(queue.report());
             }
         }
         // A restart may have taken a queue that is not durable. A temporary one may end once it has had its messages.
         for (QueueRestorer queue : queues) {
             if (queue.isComplete() && !queue.isTemporary()) {
-                fill(queue, definitions);
-            } else if (queue.isComplete() && !queue.hasEnded()) {
-                queue.fill(folder);
-                if (queue.hasEnded()) {
-                    call.warn(
+                restoreQueue(queue, definitions);
+            } else if (queue.isComplete() && !queue.isAutoDeleted()) {
+                queue.sendMissingMessages(directory);
+                if (queue.isAutoDeleted()) {
+                    invocation.warn(
                             "The " + queue + " is gone again: it expired, was auto-deleted, or was lost in a restart");
                 }
             }
         }
         requireComplete(queues);
-        ControlClient.accepted(call.client().ask("POST", IMPORT, definitions));
-        note(id, finished, true);
-        call.tell("The restore is complete: " + manifest.content() + ".", report("ok", queues));
+        ControlClient.requireOk(invocation.client().request("POST", IMPORT_PATH, definitions));
+        saveProgress(id, finishedQueues, true);
+        invocation.printResult("The restore is complete: " + manifest.describeContent() + ".", report("ok", queues));
     }
 
     /** Declares the queue again if it is gone. One with a TTL may expire while those before it are filled. */
-    private void fill(QueueRestorer queue, JsonNode definitions) throws IOException {
-        queue.fill(folder);
-        for (int i = 0; i < DECLARATIONS_MAX && queue.isGone(); i++) {
-            ControlClient.accepted(call.client().ask("POST", IMPORT, withOnly(queue.saved(), definitions)));
-            queue.fill(folder);
+    private void restoreQueue(QueueRestorer queue, JsonNode definitions) throws IOException {
+        queue.sendMissingMessages(directory);
+        for (int i = 0; i < MAX_REDECLARATIONS && queue.isMissing(); i++) {
+            ControlClient.requireOk(
+                    invocation.client().request("POST", IMPORT_PATH, withOnlyQueue(queue.savedQueue(), definitions)));
+            queue.sendMissingMessages(directory);
         }
     }
 
     private static Set<List<String>> temporaryQueues(JsonNode definitions) {
         return definitions.path("queues").values().stream()
-                .filter(each -> each.path("auto_delete").asBoolean(false)
-                        || each.path("arguments").has("x-expires"))
-                .map(each -> nameOf(each, "name"))
+                .filter(element -> element.path("auto_delete").asBoolean(false)
+                        || element.path("arguments").has("x-expires"))
+                .map(element -> nameOf(element, "name"))
                 .collect(Collectors.toSet());
     }
 
@@ -102,54 +103,55 @@ public final class BackupRestorer {
         return List.of(queue.vhost(), queue.name());
     }
 
-    private static List<String> nameOf(JsonNode object, String member) {
-        return List.of(object.path("vhost").asString(""), object.path(member).asString(""));
+    private static List<String> nameOf(JsonNode object, String field) {
+        return List.of(object.path("vhost").asString(""), object.path(field).asString(""));
     }
 
     /** The definitions without bridges, and without the other queues and their bindings. */
-    private static JsonNode withOnly(SavedQueue queue, JsonNode definitions) {
-        ObjectNode rest = withoutBridges(definitions);
+    private static JsonNode withOnlyQueue(SavedQueue queue, JsonNode definitions) {
+        ObjectNode filtered = withoutBridges(definitions);
         Map.of("queues", "name", "bindings", "destination")
-                .forEach((list, member) -> rest.putArray(list)
+                .forEach((list, field) -> filtered.putArray(list)
                         .addAll(definitions.path(list).values().stream()
-                                .filter(each -> nameOf(each, member).equals(nameOf(queue)))
+                                .filter(element -> nameOf(element, field).equals(nameOf(queue)))
                                 .toList()));
-        return rest;
+        return filtered;
     }
 
-    private JsonNode earlierRun() {
-        ControlClient.NodeResponse answer =
-                call.client().ask("GET", PercentEncoding.path("global-parameters", mark), null);
-        if (answer.isMissing()) {
-            return ValueFormatter.NODES.objectNode();
+    private JsonNode loadPreviousRun() {
+        ControlClient.NodeResponse response =
+                invocation.client().request("GET", PercentEncoding.path("global-parameters", progressParameter), null);
+        if (response.isMissing()) {
+            return ValueFormatter.NODE_FACTORY.objectNode();
         }
-        JsonNode progress = ControlClient.accepted(answer).body().path("value");
+        JsonNode progress = ControlClient.requireOk(response).body().path("value");
         if (progress.path("complete").asBoolean(false)) {
             throw CtlException.error(
-                    CtlException.DATA,
+                    CtlException.DATA_ERROR,
                     "This cluster has already restored this backup."
-                            + " To get its messages a second time, run 'clear_global_parameter " + mark + "' first.");
+                            + " To get its messages a second time, run 'clear_global_parameter " + progressParameter
+                            + "' first.");
         }
-        call.say("An earlier restore of this backup was not finished. This one resumes it.");
+        invocation.printInfo("An earlier restore of this backup was not finished. This one resumes it.");
         return progress;
     }
 
     private static void requireEmpty(QueueRestorer queue) {
-        String obstacle = queue.obstacle();
-        if (!obstacle.isEmpty()) {
+        String problem = queue.checkPreconditions();
+        if (!problem.isEmpty()) {
             throw CtlException.error(
-                    CtlException.UNAVAILABLE, "Cannot restore " + queue + ": " + obstacle + ". Nothing was changed.");
+                    CtlException.UNAVAILABLE, "Cannot restore " + queue + ": " + problem + ". Nothing was changed.");
         }
     }
 
     private void requireComplete(List<QueueRestorer> queues) {
         List<QueueRestorer> failed =
-                queues.stream().filter(each -> !each.isComplete()).toList();
+                queues.stream().filter(restorer -> !restorer.isComplete()).toList();
         if (failed.isEmpty()) {
             return;
         }
-        if (call.isJson()) {
-            call.print(report("error", queues));
+        if (invocation.isJson()) {
+            invocation.print(report("error", queues));
         }
         throw CtlException.error(
                 CtlException.UNAVAILABLE,
@@ -167,19 +169,24 @@ public final class BackupRestorer {
         return report;
     }
 
-    private void note(long id, int finished, boolean isComplete) {
-        Map<String, Object> progress = Map.of("id", id, "queues", finished, "complete", isComplete);
-        ControlClient.accepted(
-                call.client().ask("PUT", PercentEncoding.path("global-parameters", mark), Map.of("value", progress)));
+    private void saveProgress(long id, int finishedQueues, boolean isComplete) {
+        Map<String, Object> progress = Map.of("id", id, "queues", finishedQueues, "complete", isComplete);
+        ControlClient.requireOk(invocation
+                .client()
+                .request(
+                        "PUT",
+                        PercentEncoding.path("global-parameters", progressParameter),
+                        Map.of("value", progress)));
     }
 
     /** Shovels and federation come last. They would put new messages between the restored ones. */
     private static ObjectNode withoutBridges(JsonNode definitions) {
-        ObjectNode rest = ValueFormatter.NODES.objectNode().setAll((ObjectNode) definitions);
-        rest.putArray("parameters")
+        ObjectNode filtered = ValueFormatter.NODE_FACTORY.objectNode().setAll((ObjectNode) definitions);
+        filtered.putArray("parameters")
                 .addAll(definitions.path("parameters").values().stream()
-                        .filter(each -> !each.path("component").asString("").matches("shovel|federation-.*"))
+                        .filter(element ->
+                                !element.path("component").asString("").matches("shovel|federation-.*"))
                         .toList());
-        return rest;
+        return filtered;
     }
 }

@@ -14,71 +14,71 @@ import tools.jackson.databind.node.ObjectNode;
 public final class MessagePageIterator implements Iterator<JsonNode> {
     private final QueueBackupClient queue;
     private final String advice;
-    private JsonNode cursor = ValueFormatter.NODES.objectNode();
-    private JsonNode page = ValueFormatter.NODES.arrayNode();
+    private JsonNode cursor = ValueFormatter.NODE_FACTORY.objectNode();
+    private JsonNode page = ValueFormatter.NODE_FACTORY.arrayNode();
     private long count;
-    private boolean isGone;
+    private boolean isQueueDeleted;
 
     /** @param advice what an operator should do after a failure */
-    public MessagePageIterator(Invocation call, String vhost, String name, String advice) {
-        this.queue = new QueueBackupClient(call, vhost, name);
+    public MessagePageIterator(Invocation invocation, String vhost, String name, String advice) {
+        this.queue = new QueueBackupClient(invocation, vhost, name);
         this.advice = advice;
     }
 
     @Override
     public boolean hasNext() {
-        while (page.isEmpty() && cursor.isObject() && !isGone) {
-            JsonNode answer = read(0);
-            if (!answer.path("messages").path(0).has("part") || join(answer)) {
-                page = answer.path("messages");
-                cursor = answer.path("next");
+        while (page.isEmpty() && cursor.isObject() && !isQueueDeleted) {
+            JsonNode response = read(0);
+            if (!response.path("messages").path(0).has("part") || fetchRemainingParts(response)) {
+                page = response.path("messages");
+                cursor = response.path("next");
             }
         }
         return !page.isEmpty();
     }
 
     /** Adds the other parts to the large message of this answer. False if it has left the queue meanwhile. */
-    private boolean join(JsonNode answer) {
-        ObjectNode message = (ObjectNode) answer.path("messages").path(0);
+    private boolean fetchRemainingParts(JsonNode response) {
+        ObjectNode message = (ObjectNode) response.path("messages").path(0);
         long size = message.remove("part").path("size").asLong(0);
-        ArrayNode pieces = (ArrayNode) message.path("body");
-        for (long offset = bytes(pieces); offset < size; offset = bytes(pieces)) {
-            JsonNode more = read(offset);
-            JsonNode same = more.path("messages").path(0);
-            if (!same.has("part") || !idOf(more).equals(idOf(answer))) {
+        ArrayNode chunks = (ArrayNode) message.path("body");
+        for (long offset = decodedSize(chunks); offset < size; offset = decodedSize(chunks)) {
+            JsonNode nextResponse = read(offset);
+            JsonNode nextPart = nextResponse.path("messages").path(0);
+            if (!nextPart.has("part") || !idOf(nextResponse).equals(idOf(response))) {
                 return false;
             }
-            pieces.addAll((ArrayNode) same.path("body"));
+            chunks.addAll((ArrayNode) nextPart.path("body"));
         }
         return true;
     }
 
     /** A large message is alone on its page, so the next page begins after its id. */
-    private static JsonNode idOf(JsonNode answer) {
-        return answer.path("next").path("after");
+    private static JsonNode idOf(JsonNode response) {
+        return response.path("next").path("after");
     }
 
     /** The number of bytes in pieces of Base64. */
-    static long bytes(Iterable<JsonNode> pieces) {
+    static long decodedSize(Iterable<JsonNode> chunks) {
         long bytes = 0;
-        for (JsonNode piece : pieces) {
-            String text = piece.asString("");
+        for (JsonNode chunk : chunks) {
+            String text = chunk.asString("");
             bytes += text.length() / 4 * 3L - (text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0);
         }
         return bytes;
     }
 
     private JsonNode read(long offset) {
-        NodeResponse answer = queue.ask("read?offset=" + offset, cursor);
-        if (answer.status() == QueueBackupClient.GONE) {
-            isGone = true;
-            return ValueFormatter.NODES.objectNode();
+        NodeResponse response = queue.send("read?offset=" + offset, cursor);
+        if (response.status() == QueueBackupClient.GONE) {
+            isQueueDeleted = true;
+            return ValueFormatter.NODE_FACTORY.objectNode();
         }
-        String fault = QueueBackupClient.fault(answer, "messages");
-        if (!fault.isEmpty()) {
-            throw CtlException.error(CtlException.UNAVAILABLE, "Cannot read " + queue + ": " + fault + ". " + advice);
+        String error = QueueBackupClient.errorOf(response, "messages");
+        if (!error.isEmpty()) {
+            throw CtlException.error(CtlException.UNAVAILABLE, "Cannot read " + queue + ": " + error + ". " + advice);
         }
-        return answer.body();
+        return response.body();
     }
 
     @Override
@@ -86,16 +86,16 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
-        JsonNode taken = page;
-        page = ValueFormatter.NODES.arrayNode();
-        count += taken.size();
-        queue.passed(count);
-        return taken;
+        JsonNode result = page;
+        page = ValueFormatter.NODE_FACTORY.arrayNode();
+        count += result.size();
+        queue.reportProgress(count);
+        return result;
     }
 
     /** Whether the pages have ended because the queue was deleted. */
-    public boolean isGone() {
-        return isGone;
+    public boolean isQueueDeleted() {
+        return isQueueDeleted;
     }
 
     /** How many messages were read. */

@@ -13,45 +13,47 @@ final class QueueBackupClient {
     static final int GONE = 410;
 
     private static final int UNAVAILABLE = 503;
-    private static final int NO_ANSWER = 504;
-    private static final int AWAIT_SECONDS = 60;
-    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int GATEWAY_TIMEOUT = 504;
+    private static final int RETRY_TIMEOUT_SECONDS = 60;
+    private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final Invocation call;
+    private final Invocation invocation;
     private final String vhost;
     private final String name;
-    private long toldAt = System.nanoTime();
+    private long lastProgressNanos = System.nanoTime();
 
-    QueueBackupClient(Invocation call, String vhost, String name) {
-        this.call = call;
+    QueueBackupClient(Invocation invocation, String vhost, String name) {
+        this.invocation = invocation;
         this.vhost = vhost;
         this.name = name;
     }
 
     /** Waits for a queue without a leader, and for the end of an alarm. @param action the end of the path */
-    NodeResponse ask(String action, Object body) {
-        return Await.result(
-                Await.seconds(call, AWAIT_SECONDS),
-                () -> call.client().ask("POST", PercentEncoding.path("backup", vhost, name) + "/" + action, body),
-                answer -> answer.status() != UNAVAILABLE && answer.status() != NO_ANSWER);
+    NodeResponse send(String action, Object body) {
+        return Await.retry(
+                Await.timeoutSeconds(invocation, RETRY_TIMEOUT_SECONDS),
+                () -> invocation
+                        .client()
+                        .request("POST", PercentEncoding.path("backup", vhost, name) + "/" + action, body),
+                response -> response.status() != UNAVAILABLE && response.status() != GATEWAY_TIMEOUT);
     }
 
     /** What is wrong with an answer that has this member when all is well; empty if nothing is. */
-    static String fault(NodeResponse answer, String member) {
-        if (!answer.isOk()) {
-            return answer.isMissing()
+    static String errorOf(NodeResponse response, String field) {
+        if (!response.isOk()) {
+            return response.isMissing()
                     ? "a node runs an older release, which does not support this operation. Upgrade it first"
-                    : answer.reason();
+                    : response.reason();
         }
-        JsonNode value = answer.body().path(member);
+        JsonNode value = response.body().path(field);
         return value.isMissingNode() ? "truncated response from the node" : "";
     }
 
     /** Shows that a long queue makes progress. */
-    void passed(long messages) {
-        if (System.nanoTime() - toldAt >= PROGRESS_NANOS) {
-            toldAt = System.nanoTime();
-            call.say("At message " + messages + " of " + this + " ...");
+    void reportProgress(long messages) {
+        if (System.nanoTime() - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
+            lastProgressNanos = System.nanoTime();
+            invocation.printInfo("At message " + messages + " of " + this + " ...");
         }
     }
 

@@ -16,51 +16,52 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class QueueRestorer {
     /** Pieces have 1 MiB, and a request may have 64 MiB. */
-    private static final int PIECES_MAX = 16;
+    private static final int MAX_CHUNKS_PER_REQUEST = 16;
     /** A pass ends early when a new leader lacks the last page, or the first parts of a large message. */
-    private static final int IDLE_PASSES_MAX = 3;
+    private static final int MAX_IDLE_PASSES = 3;
 
     private final QueueBackupClient queue;
-    private final SavedQueue saved;
-    private final long restore;
+    private final SavedQueue savedQueue;
+    private final long restoreId;
     private final boolean isTemporary;
-    private long restored;
-    private long held;
-    private String fault = "";
-    private boolean isGone;
+    private long restoredCount;
+    private long queueLength;
+    private String error = "";
+    private boolean isMissing;
 
     /** @param isTemporary whether the queue is deleted by a rule of its own */
-    QueueRestorer(Invocation call, SavedQueue saved, long restore, boolean isTemporary) {
+    QueueRestorer(Invocation invocation, SavedQueue savedQueue, long restoreId, boolean isTemporary) {
         this.isTemporary = isTemporary;
-        this.queue = new QueueBackupClient(call, saved.vhost(), saved.name());
-        this.saved = saved;
-        this.restore = restore;
+        this.queue = new QueueBackupClient(invocation, savedQueue.vhost(), savedQueue.name());
+        this.savedQueue = savedQueue;
+        this.restoreId = restoreId;
     }
 
     /** Why a first run must not fill this queue; empty if it may. */
-    String obstacle() {
+    String checkPreconditions() {
         if (send(1, List.of())) {
-            return held > 0 ? "it already has messages, and must be absent or empty" : "";
+            return queueLength > 0 ? "it already has messages, and must be absent or empty" : "";
         }
-        return isGone ? "" : fault;
+        return isMissing ? "" : error;
     }
 
     /** Sends what the queue lacks. A refusal ends this, and is in the report. */
-    void fill(BackupDirectory folder) throws IOException {
+    void sendMissingMessages(BackupDirectory directory) throws IOException {
         send(1, List.of());
-        for (int idle = 0; fault.isEmpty() && restored < saved.messages() && idle < IDLE_PASSES_MAX; ) {
-            long before = restored;
-            folder.readPages(saved, this::offer);
-            idle += restored > before ? 0 : 1;
+        for (int idlePasses = 0;
+                error.isEmpty() && restoredCount < savedQueue.messages() && idlePasses < MAX_IDLE_PASSES; ) {
+            long previousCount = restoredCount;
+            directory.readPages(savedQueue, this::sendPage);
+            idlePasses += restoredCount > previousCount ? 0 : 1;
         }
     }
 
-    SavedQueue saved() {
-        return saved;
+    SavedQueue savedQueue() {
+        return savedQueue;
     }
 
-    boolean isGone() {
-        return isGone;
+    boolean isMissing() {
+        return isMissing;
     }
 
     boolean isTemporary() {
@@ -68,76 +69,78 @@ final class QueueRestorer {
     }
 
     /** Whether the queue's own rule would not let it keep the messages anyway. */
-    boolean hasEnded() {
-        return isGone && isTemporary;
+    boolean isAutoDeleted() {
+        return isMissing && isTemporary;
     }
 
     boolean isComplete() {
-        return hasEnded() || (fault.isEmpty() && restored == saved.messages());
+        return isAutoDeleted() || (error.isEmpty() && restoredCount == savedQueue.messages());
     }
 
     /** @return whether the queue has all messages up to the end of this page */
-    private boolean offer(long first, JsonNode page) {
+    private boolean sendPage(long first, JsonNode page) {
         long last = first + page.size() - 1;
-        if (restored < last) {
-            if (page.size() == 1 && page.path(0).path("body").size() > PIECES_MAX) {
+        if (restoredCount < last) {
+            if (page.size() == 1 && page.path(0).path("body").size() > MAX_CHUNKS_PER_REQUEST) {
                 sendInParts(first, (ObjectNode) page.path(0));
             } else {
                 send(first, page);
             }
-            queue.passed(restored);
+            queue.reportProgress(restoredCount);
         }
-        return fault.isEmpty() && restored >= last;
+        return error.isEmpty() && restoredCount >= last;
     }
 
     private void sendInParts(long number, ObjectNode message) {
-        List<JsonNode> pieces = List.copyOf(message.path("body").values());
-        long size = MessagePageIterator.bytes(pieces);
-        for (int at = 0; at < pieces.size() && fault.isEmpty(); at += PIECES_MAX) {
-            message.putArray("body").addAll(pieces.subList(at, Math.min(pieces.size(), at + PIECES_MAX)));
+        List<JsonNode> chunks = List.copyOf(message.path("body").values());
+        long size = MessagePageIterator.decodedSize(chunks);
+        for (int start = 0; start < chunks.size() && error.isEmpty(); start += MAX_CHUNKS_PER_REQUEST) {
+            message.putArray("body")
+                    .addAll(chunks.subList(start, Math.min(chunks.size(), start + MAX_CHUNKS_PER_REQUEST)));
             message.putObject("part")
-                    .put("offset", MessagePageIterator.bytes(pieces.subList(0, at)))
+                    .put("offset", MessagePageIterator.decodedSize(chunks.subList(0, start)))
                     .put("size", size);
             send(number, List.of(message));
         }
     }
 
     private boolean send(long first, Iterable<JsonNode> messages) {
-        NodeResponse answer = queue.ask("restore", Map.of("restore", restore, "first", first, "messages", messages));
-        isGone = answer.status() == QueueBackupClient.GONE;
-        fault = QueueBackupClient.fault(answer, "restored");
-        restored = isGone ? 0 : answer.body().path("restored").asLong(restored);
-        held = answer.body().path("held").asLong(held);
-        return fault.isEmpty();
+        NodeResponse response =
+                queue.send("restore", Map.of("restore", restoreId, "first", first, "messages", messages));
+        isMissing = response.status() == QueueBackupClient.GONE;
+        error = QueueBackupClient.errorOf(response, "restored");
+        restoredCount = isMissing ? 0 : response.body().path("restored").asLong(restoredCount);
+        queueLength = response.body().path("held").asLong(queueLength);
+        return error.isEmpty();
     }
 
-    private String whyIncomplete() {
-        return fault.isEmpty() ? "the queue's message count differs from the backup's" : fault;
+    private String failureReason() {
+        return error.isEmpty() ? "the queue's message count differs from the backup's" : error;
     }
 
     /** One line for people. */
     String report() {
-        if (hasEnded()) {
+        if (isAutoDeleted()) {
             return "Left out " + queue + ": it expired or was auto-deleted each time before it was filled";
         } else if (!isComplete()) {
-            return "Restored only " + restored + " of " + saved.messages() + " messages of " + queue + ": "
-                    + whyIncomplete();
+            return "Restored only " + restoredCount + " of " + savedQueue.messages() + " messages of " + queue + ": "
+                    + failureReason();
         }
-        String done = "Restored " + restored + " messages of " + queue;
-        return held >= restored
-                ? done
-                : done + ". It holds " + held + " now: the others have expired, were due, or were taken";
+        String summary = "Restored " + restoredCount + " messages of " + queue;
+        return queueLength >= restoredCount
+                ? summary
+                : summary + ". It holds " + queueLength + " now: the others have expired, were due, or were taken";
     }
 
     JsonNode toJson() {
-        ObjectNode json = ValueFormatter.NODES
+        ObjectNode json = ValueFormatter.NODE_FACTORY
                 .objectNode()
-                .put("vhost", saved.vhost())
-                .put("name", saved.name())
-                .put("saved", saved.messages())
-                .put("restored", restored)
-                .put("held", held);
-        return isComplete() ? json : json.put("error", whyIncomplete());
+                .put("vhost", savedQueue.vhost())
+                .put("name", savedQueue.name())
+                .put("saved", savedQueue.messages())
+                .put("restored", restoredCount)
+                .put("held", queueLength);
+        return isComplete() ? json : json.put("error", failureReason());
     }
 
     @Override

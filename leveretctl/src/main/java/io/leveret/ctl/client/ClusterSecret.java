@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The secret that signs requests. It comes from the command line, or from the same variables as for the nodes. */
 public record ClusterSecret(Map<String, String> environment, Map<String, String> options) {
-    private static final String OPTION = "erlang-cookie";
+    private static final String COOKIE_OPTION = "erlang-cookie";
 
     public String read() {
-        if (options.containsKey(OPTION)) {
-            return Cookie.secret(options.get(OPTION));
+        if (options.containsKey(COOKIE_OPTION)) {
+            return Cookie.secret(options.get(COOKIE_OPTION));
         }
-        Path file = file();
+        Path file = secretFile();
         try {
-            return (file == null ? given() : Files.readString(file)).strip();
+            return (file == null ? secretFromEnvironment() : Files.readString(file)).strip();
         } catch (IOException e) {
             throw new CtlException(
                     CtlException.UNAVAILABLE,
@@ -29,15 +29,15 @@ public record ClusterSecret(Map<String, String> environment, Map<String, String>
     }
 
     /** Where the secret comes from, in words. */
-    public String source() {
-        if (options.containsKey(OPTION)) {
-            return "the option --" + OPTION;
+    public String describeSource() {
+        if (options.containsKey(COOKIE_OPTION)) {
+            return "the option --" + COOKIE_OPTION;
         }
-        Path file = file();
+        Path file = secretFile();
         if (file != null) {
             return "the file " + file.toAbsolutePath() + (Files.isReadable(file) ? "" : ", which cannot be read");
         }
-        if (!given().startsWith(Cookie.secret(""))) {
+        if (!secretFromEnvironment().startsWith(Cookie.secret(""))) {
             return "the variable LEVERET_SECRET";
         }
         return environment.keySet().stream()
@@ -47,14 +47,14 @@ public record ClusterSecret(Map<String, String> environment, Map<String, String>
                 .orElse("-setcookie in the arguments for Erlang, or else the file .erlang.cookie in LEVERET_STATE_DIR");
     }
 
-    private String given() {
+    private String secretFromEnvironment() {
         return environment.getOrDefault("LEVERET_SECRET", "");
     }
 
-    private @Nullable Path file() {
+    private @Nullable Path secretFile() {
         String name = environment.getOrDefault("LEVERET_SECRET_FILE", "").strip();
         if (name.isEmpty()) {
-            return given().isBlank() ? Path.of(".leveret/secret") : null;
+            return secretFromEnvironment().isBlank() ? Path.of(".leveret/secret") : null;
         }
         return Path.of(name);
     }

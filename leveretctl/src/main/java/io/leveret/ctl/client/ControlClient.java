@@ -22,43 +22,43 @@ import tools.jackson.databind.node.MissingNode;
 public final class ControlClient {
     public static final Json JSON = new Json();
     /** The reason that a node answers with when its process runs, but its broker is stopped. */
-    private static final String STOPPED = "the broker on this node is stopped";
+    private static final String BROKER_STOPPED_REASON = "the broker on this node is stopped";
 
     private final NodeAddress address;
-    private final Supplier<String> secret;
+    private final Supplier<String> secretSupplier;
     private final boolean isTlsRequired;
     private final int timeoutMillis;
-    private final NamesToEscape names;
-    private @Nullable SignedClient signed;
+    private final NamesToEscape namesToEscape;
+    private @Nullable SignedClient signedClient;
 
     /**
-     * @param secret asked only for a request, because some commands need no node
+     * @param secretSupplier asked only for a request, because some commands need no node
      * @param timeoutMillis how long to wait for an answer; 0 means without a limit
      */
     public ControlClient(
             NodeAddress address,
-            Supplier<String> secret,
+            Supplier<String> secretSupplier,
             boolean isTlsRequired,
             int timeoutMillis,
-            NamesToEscape names) {
-        this.names = names;
+            NamesToEscape namesToEscape) {
+        this.namesToEscape = namesToEscape;
         this.address = address;
-        this.secret = secret;
+        this.secretSupplier = secretSupplier;
         this.isTlsRequired = isTlsRequired;
         this.timeoutMillis = timeoutMillis;
     }
 
     public ControlClient withoutTimeout() {
-        return new ControlClient(address, secret, isTlsRequired, 0, names);
+        return new ControlClient(address, secretSupplier, isTlsRequired, 0, namesToEscape);
     }
 
     /** A client for another node of the cluster. */
-    public ControlClient at(NodeAddress other) {
-        return new ControlClient(other, secret, isTlsRequired, timeoutMillis, names);
+    public ControlClient forNode(NodeAddress otherAddress) {
+        return new ControlClient(otherAddress, secretSupplier, isTlsRequired, timeoutMillis, namesToEscape);
     }
 
-    public NamesToEscape names() {
-        return names;
+    public NamesToEscape namesToEscape() {
+        return namesToEscape;
     }
 
     /** The node's answer, with its version of the control API, and the path of the request. */
@@ -72,24 +72,24 @@ public final class ControlClient {
         }
 
         /** The body of a successful answer. A 404 makes the command fail in the given way, any other error as usual. */
-        public JsonNode found(CtlException ifMissing) {
+        public JsonNode bodyOrThrow(CtlException ifMissing) {
             if (isMissing()) {
                 throw ifMissing;
             }
-            return accepted(this).body();
+            return requireOk(this).body();
         }
 
         /** For a deletion, which has nothing to do if its object is gone. */
-        public void requireGone() {
+        public void requireOkOrMissing() {
             if (!isMissing()) {
-                accepted(this);
+                requireOk(this);
             }
         }
 
         public String reason() {
             JsonNode reason = body.path("reason");
             if (reason.isArray()) {
-                return reason.values().stream().map(word -> word.asString("")).collect(Collectors.joining(" "));
+                return reason.values().stream().map(term -> term.asString("")).collect(Collectors.joining(" "));
             }
             return reason.asString("HTTP " + status);
         }
@@ -110,7 +110,7 @@ public final class ControlClient {
 
     /** The state of the node's process, such as {@code starting}. */
     public String state() {
-        return ask("GET", "/node/process", null).body().path("state").asString("");
+        return request("GET", "/node/process", null).body().path("state").asString("");
     }
 
     /** Whether the broker runs; false, too, if the node does not answer. */
@@ -124,20 +124,20 @@ public final class ControlClient {
 
     /** Returns the body of a successful answer. Any other answer makes the command fail. */
     public JsonNode get(String path) {
-        return accepted(ask("GET", path, null)).body();
+        return requireOk(request("GET", path, null)).body();
     }
 
     /** @param body a tree, a map or a list, which is sent as JSON */
-    public NodeResponse ask(String method, String path, @Nullable Object body) {
-        return ask(method, path, body, "");
+    public NodeResponse request(String method, String path, @Nullable Object body) {
+        return request(method, path, body, "");
     }
 
     /** @param reason sent to the clients whose connections the request closes; may be empty */
-    public NodeResponse ask(String method, String path, @Nullable Object body, String reason) {
+    public NodeResponse request(String method, String path, @Nullable Object body, String reason) {
         byte[] bytes = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
-        NodeResponse answer;
+        NodeResponse response;
         try {
-            answer = send(method, path, bytes, reason);
+            response = send(method, path, bytes, reason);
         } catch (SocketTimeoutException e) {
             throw new CtlException(
                     CtlException.TIMED_OUT,
@@ -145,32 +145,32 @@ public final class ControlClient {
         } catch (IOException e) {
             throw new NodeUnreachableException(address, Causes.describe(e));
         }
-        names.addFrom(answer.body, "");
-        if (answer.status == 503 && answer.reason().equals(STOPPED)) {
+        namesToEscape.addFrom(response.body, "");
+        if (response.status == 503 && response.reason().equals(BROKER_STOPPED_REASON)) {
             throw new UsageException("Error: this command requires the 'rabbit' app to be running on the target node. "
                     + "Start it with '%s start_app'.");
         }
-        if (answer.status == 401 && answer.error().equals(ControlSignature.REFUSED)) {
-            throw new NodeUnreachableException(address, answer.reason());
+        if (response.status == 401 && response.error().equals(ControlSignature.REFUSED)) {
+            throw new NodeUnreachableException(address, response.reason());
         }
-        return answer;
+        return response;
     }
 
     /** Returns a successful answer. Any other answer makes the command fail. */
-    public static NodeResponse accepted(NodeResponse answer) {
-        if (answer.isOk()) {
-            return answer;
+    public static NodeResponse requireOk(NodeResponse response) {
+        if (response.isOk()) {
+            return response;
         }
-        if (!answer.isMissing()) {
-            throw CtlException.error(CtlException.UNAVAILABLE, answer.reason());
+        if (!response.isMissing()) {
+            throw CtlException.error(CtlException.UNAVAILABLE, response.reason());
         }
         // Scripts match the first line, which is all that rabbitmqctl prints.
         throw CtlException.error(
                 CtlException.UNAVAILABLE,
                 "not_found\n"
                         + NotFoundMessages.describe(
-                                answer.path(), answer.body().path("reason").asString(""))
-                        + (answer.version() < ControlVersion.CURRENT
+                                response.path(), response.body().path("reason").asString(""))
+                        + (response.version() < ControlVersion.CURRENT
                                 ? "\nThe node runs an earlier release, which may lack this command."
                                 : ""));
     }
@@ -179,26 +179,26 @@ public final class ControlClient {
         ControlRequest request = ControlRequest.of(
                         address.authority(), method, "/control" + path, body, Duration.ofMillis(timeoutMillis))
                 .withHeaders(reason.isEmpty() ? Map.of() : Map.of("X-Reason", reason));
-        ControlResponse response = signed().send(request, UrlTransport::send);
+        ControlResponse rawResponse = signedClient().send(request, UrlTransport::send);
         return new NodeResponse(
-                response.status(),
-                parsed(response.body()),
-                ControlVersion.of(response.header(ControlVersion.HEADER)),
+                rawResponse.status(),
+                parseOrMissing(rawResponse.body()),
+                ControlVersion.of(rawResponse.header(ControlVersion.HEADER)),
                 path);
     }
 
-    private synchronized SignedClient signed() {
-        if (signed == null) {
-            signed = new SignedClient(
-                    new ControlSignature(secret.get()),
+    private synchronized SignedClient signedClient() {
+        if (signedClient == null) {
+            signedClient = new SignedClient(
+                    new ControlSignature(secretSupplier.get()),
                     System::currentTimeMillis,
                     new SecureRandom()::nextBytes,
                     isTlsRequired);
         }
-        return signed;
+        return signedClient;
     }
 
-    private static JsonNode parsed(byte[] bytes) {
+    private static JsonNode parseOrMissing(byte[] bytes) {
         try {
             return bytes.length == 0 ? MissingNode.getInstance() : JSON.readTree(bytes);
         } catch (JacksonException e) {

@@ -5,7 +5,7 @@ public final class CtlException extends RuntimeException {
     /** Wrong use of the command (EX_USAGE). */
     public static final int USAGE = 64;
     /** An argument is invalid, or its object does not exist (EX_DATAERR). */
-    public static final int DATA = 65;
+    public static final int DATA_ERROR = 65;
     /** There is no such user (EX_NOUSER). */
     public static final int NO_USER = 67;
     /** The node refused the request or cannot be reached (EX_UNAVAILABLE). */
@@ -17,18 +17,18 @@ public final class CtlException extends RuntimeException {
 
     private final int status;
 
-    public CtlException(int status, String text) {
-        super(text, null, false, false);
+    public CtlException(int status, String message) {
+        super(message, null, false, false);
         this.status = status;
     }
 
     /** The usual form: the line "Error:", followed by the message. */
-    public static CtlException error(int status, String what) {
-        return new CtlException(status, "Error:\n" + what);
+    public static CtlException error(int status, String message) {
+        return new CtlException(status, "Error:\n" + message);
     }
 
     public static CtlException noVhost(String vhost) {
-        return new CtlException(DATA, "Virtual host '" + vhost + "' does not exist");
+        return new CtlException(DATA_ERROR, "Virtual host '" + vhost + "' does not exist");
     }
 
     public int status() {

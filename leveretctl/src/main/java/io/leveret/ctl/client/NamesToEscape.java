@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
  */
 public final class NamesToEscape {
     /** Other fields, such as a reason or a log entry, may have several lines by design. */
-    private static final Set<String> FIELDS = Set.of(
+    private static final Set<String> NAME_FIELDS = Set.of(
             "name", "vhost", "virtual_host", "queue", "queues", "exchange", "user", "policy", "upstream", "staying");
 
     private final Set<String> names = ConcurrentHashMap.newKeySet();
@@ -25,10 +25,10 @@ public final class NamesToEscape {
 
     void addFrom(JsonNode value, String field) {
         if (value.isObject()) {
-            value.properties().forEach(each -> addFrom(each.getValue(), each.getKey()));
+            value.properties().forEach(entry -> addFrom(entry.getValue(), entry.getKey()));
         } else if (value.isArray()) {
-            value.forEach(each -> addFrom(each, field));
-        } else if (value.isString() && FIELDS.contains(field)) {
+            value.forEach(element -> addFrom(element, field));
+        } else if (value.isString() && NAME_FIELDS.contains(field)) {
             add(value.stringValue());
         }
     }

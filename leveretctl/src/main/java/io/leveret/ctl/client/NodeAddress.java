@@ -22,15 +22,15 @@ import java.util.regex.Pattern;
  */
 public record NodeAddress(String node, String host, int port) {
     private static final int PORT_BASE = 15680;
-    private static final int PORT_USUAL = MemberAddress.CONTROL_PORT;
+    private static final int DEFAULT_PORT = MemberAddress.CONTROL_PORT;
     private static final String LOOPBACK = "127.0.0.1";
 
     private static final Pattern HOST_AND_PORT = Pattern.compile("([^/\\s]+):([0-9]+)");
 
-    /** @param given the name of the node, with or without {@code @host} */
-    public static NodeAddress of(String given, Map<String, String> environment) {
-        String own = environment.getOrDefault("LEVERET_NODE_NAME", "");
-        String name = own.startsWith(given + "@") ? own : given;
+    /** @param nodeName the name of the node, with or without {@code @host} */
+    public static NodeAddress of(String nodeName, Map<String, String> environment) {
+        String localNode = environment.getOrDefault("LEVERET_NODE_NAME", "");
+        String name = localNode.startsWith(nodeName + "@") ? localNode : nodeName;
         String control = environment.get("LEVERET_CONTROL");
         String node = name.contains("@") ? name : name + "@localhost";
         if (control != null && !control.isBlank()) {
@@ -40,22 +40,23 @@ public record NodeAddress(String node, String host, int port) {
                         CtlException.USAGE,
                         "Error: LEVERET_CONTROL: " + Values.invalid("address", control, "host:port"));
             }
-            return new NodeAddress(node, address.group(1), port(address.group(2)));
+            return new NodeAddress(node, address.group(1), parsePort(address.group(2)));
         }
         for (MemberAddress member : members(environment)) {
-            String known = member.name().value();
-            if (known.equals(name) || known.startsWith(name + "@")) {
-                return new NodeAddress(known, member.host(), member.controlPort());
+            String memberName = member.name().value();
+            if (memberName.equals(name) || memberName.startsWith(name + "@")) {
+                return new NodeAddress(memberName, member.host(), member.controlPort());
             }
         }
-        if (name.equals(own)) {
-            return new NodeAddress(own, environment.getOrDefault("LEVERET_CLUSTER_INTERFACE", LOOPBACK), PORT_USUAL);
+        if (name.equals(localNode)) {
+            return new NodeAddress(
+                    localNode, environment.getOrDefault("LEVERET_CLUSTER_INTERFACE", LOOPBACK), DEFAULT_PORT);
         }
         String host = node.substring(node.indexOf('@') + 1);
         if (host.equals("localhost")) {
-            return new NodeAddress(node, LOOPBACK, byRule(node));
+            return new NodeAddress(node, LOOPBACK, conventionalPort(node));
         }
-        return new NodeAddress(node, host, own.isEmpty() ? byRule(node) : PORT_USUAL);
+        return new NodeAddress(node, host, localNode.isEmpty() ? conventionalPort(node) : DEFAULT_PORT);
     }
 
     /** As host:port in a URL. */
@@ -72,7 +73,7 @@ public record NodeAddress(String node, String host, int port) {
         }
     }
 
-    private static int port(String digits) {
+    private static int parsePort(String digits) {
         try {
             return Values.port(digits);
         } catch (IllegalArgumentException e) {
@@ -80,8 +81,8 @@ public record NodeAddress(String node, String host, int port) {
         }
     }
 
-    private static int byRule(String node) {
+    private static int conventionalPort(String node) {
         String digits = node.substring(0, node.indexOf('@')).replaceAll(".*?([0-9]{1,4})$", "$1");
-        return digits.matches("[0-9]+") ? PORT_BASE + Integer.parseInt(digits) : PORT_USUAL;
+        return digits.matches("[0-9]+") ? PORT_BASE + Integer.parseInt(digits) : DEFAULT_PORT;
     }
 }

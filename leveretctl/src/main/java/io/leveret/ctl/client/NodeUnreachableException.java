@@ -3,10 +3,10 @@ package io.leveret.ctl.client;
 /** The node does not answer, or does not accept the secret. */
 public final class NodeUnreachableException extends RuntimeException {
     NodeUnreachableException(NodeAddress address, String cause) {
-        super(text(address, cause), null, false, false);
+        super(buildMessage(address, cause), null, false, false);
     }
 
-    private static String text(NodeAddress address, String cause) {
+    private static String buildMessage(NodeAddress address, String cause) {
         String node = address.node();
         return String.join(
                 "\n",

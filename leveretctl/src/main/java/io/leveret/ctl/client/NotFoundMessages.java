@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 /** Names the object behind an HTTP 404, whose reason is often only RabbitMQ's "Not Found". Pure. */
 final class NotFoundMessages {
     /** By the first segment of the path. The vhost and the name follow it. */
-    private static final Map<String, String> IN_VHOST = Map.of(
+    private static final Map<String, String> VHOST_SCOPED_KINDS = Map.of(
             "queues", "queue", "exchanges", "exchange", "policies", "policy", "operator-policies", "operator policy");
     /** By the first segment of the path. The name follows it. */
-    private static final Map<String, String> GLOBAL =
+    private static final Map<String, String> GLOBAL_KINDS =
             Map.of("vhosts", "vhost", "users", "user", "nodes", "node", "connections", "connection");
 
     private NotFoundMessages() {}
@@ -29,13 +29,13 @@ final class NotFoundMessages {
         }
         if (segments.size() > 1) {
             String kind = segments.get(0);
-            if (IN_VHOST.containsKey(kind)) {
+            if (VHOST_SCOPED_KINDS.containsKey(kind)) {
                 return isVhostMissing || segments.size() == 2
                         ? "vhost '" + segments.get(1) + "' not found"
-                        : IN_VHOST.get(kind) + " '" + segments.get(2) + "' not found in vhost '" + segments.get(1)
-                                + "'";
-            } else if (GLOBAL.containsKey(kind) && !isVhostMissing) {
-                return GLOBAL.get(kind) + " '" + segments.get(1) + "' not found";
+                        : VHOST_SCOPED_KINDS.get(kind) + " '" + segments.get(2) + "' not found in vhost '"
+                                + segments.get(1) + "'";
+            } else if (GLOBAL_KINDS.containsKey(kind) && !isVhostMissing) {
+                return GLOBAL_KINDS.get(kind) + " '" + segments.get(1) + "' not found";
             }
         }
         return (isVhostMissing ? "vhost" : "object") + " not found (HTTP 404 for " + path + ")";

@@ -11,7 +11,7 @@ import javax.net.ssl.SSLContext;
 
 /** Carries the CLI's requests. {@code HttpTransport} would take longer to start than most commands run. */
 final class UrlTransport {
-    private static final int CONNECT_MILLIS = 5_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 
     private UrlTransport() {}
 
@@ -24,7 +24,8 @@ final class UrlTransport {
         if (tls != null) {
             ((HttpsURLConnection) connection).setSSLSocketFactory(tls.getSocketFactory());
         }
-        connection.setConnectTimeout(timeoutMillis == 0 ? CONNECT_MILLIS : Math.min(timeoutMillis, CONNECT_MILLIS));
+        connection.setConnectTimeout(
+                timeoutMillis == 0 ? CONNECT_TIMEOUT_MILLIS : Math.min(timeoutMillis, CONNECT_TIMEOUT_MILLIS));
         connection.setReadTimeout(timeoutMillis);
         connection.setRequestMethod(request.method());
         request.headers().forEach(connection::setRequestProperty);

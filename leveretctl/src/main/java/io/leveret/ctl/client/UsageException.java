@@ -4,17 +4,17 @@ package io.leveret.ctl.client;
 public final class UsageException extends RuntimeException {
     private final int status;
 
-    public UsageException(String text) {
-        this(CtlException.USAGE, text);
+    public UsageException(String message) {
+        this(CtlException.USAGE, message);
     }
 
-    public UsageException(int status, String text) {
-        super(text, null, false, false);
+    public UsageException(int status, String message) {
+        super(message, null, false, false);
         this.status = status;
     }
 
-    public static UsageException badArgument(String what) {
-        return new UsageException(CtlException.DATA, "Error (argument validation): Bad argument: " + what);
+    public static UsageException badArgument(String detail) {
+        return new UsageException(CtlException.DATA_ERROR, "Error (argument validation): Bad argument: " + detail);
     }
 
     public int status() {

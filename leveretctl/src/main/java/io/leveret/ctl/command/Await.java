@@ -8,31 +8,33 @@ import java.util.function.Supplier;
 
 /** Waits for a condition, which it checks several times a second. */
 public final class Await {
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private Await() {}
 
     /** The option {@code --timeout} in seconds. */
-    public static int seconds(Invocation call, int byDefault) {
-        return call.has("timeout") ? Integer.parseInt(call.options().getOrDefault("timeout", "0")) : byDefault;
+    public static int timeoutSeconds(Invocation invocation, int defaultSeconds) {
+        return invocation.has("timeout")
+                ? Integer.parseInt(invocation.options().getOrDefault("timeout", "0"))
+                : defaultSeconds;
     }
 
     /** Lets this time pass. */
-    public static void pause(int seconds) {
+    public static void sleepSeconds(int seconds) {
         until(seconds, () -> false);
     }
 
     /** @return whether the condition became true in time */
-    public static boolean until(int seconds, BooleanSupplier condition) {
-        return result(seconds, condition::getAsBoolean, isTrue -> isTrue);
+    public static boolean until(int timeoutSeconds, BooleanSupplier condition) {
+        return retry(timeoutSeconds, condition::getAsBoolean, isMet -> isMet);
     }
 
     /** Repeats an attempt until its result is final, or the time is over. @return the last result */
-    public static <T> T result(int seconds, Supplier<T> attempt, Predicate<T> isFinal) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    public static <T> T retry(int timeoutSeconds, Supplier<T> attempt, Predicate<T> isFinal) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         T result = attempt.get();
-        while (!isFinal.test(result) && System.nanoTime() <= end) {
-            LockSupport.parkNanos(POLL_NANOS);
+        while (!isFinal.test(result) && System.nanoTime() <= deadline) {
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
             result = attempt.get();
         }
         return result;

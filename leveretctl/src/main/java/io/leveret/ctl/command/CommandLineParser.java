@@ -22,28 +22,30 @@ import picocli.CommandLine.ParseResult;
  */
 public final class CommandLineParser {
     /** As in rabbitmqctl, every command accepts these. A verb's own option of the same name replaces one. */
-    static final List<Option> GENERAL = List.of(
-            Option.flag("--help", "Displays the help of the command").or("-?").or("-h"),
-            Option.value("--node", "<node>", "The node to connect to").or("-n"),
-            Option.value("--timeout", "<seconds>", "The timeout of the operation; a negative value means none")
-                    .or("-t"),
+    static final List<Option> GENERAL_OPTIONS = List.of(
+            Option.flag("--help", "Displays the help of the command")
+                    .withAlias("-?")
+                    .withAlias("-h"),
+            Option.withValue("--node", "<node>", "The node to connect to").withAlias("-n"),
+            Option.withValue("--timeout", "<seconds>", "The timeout of the operation; a negative value means none")
+                    .withAlias("-t"),
             Option.flag("--quiet", "Suppresses informational messages and warnings about options")
-                    .or("-q"),
+                    .withAlias("-q"),
             Option.flag("--silent", "As --quiet, and suppresses the table header")
-                    .or("-s"),
-            Option.value("--formatter", "<formatter>", "table (default), json, json_stream, csv or pretty_table"),
+                    .withAlias("-s"),
+            Option.withValue("--formatter", "<formatter>", "table (default), json, json_stream, csv or pretty_table"),
             Option.flag("--no-table-headers", "Suppresses the table header"),
             Option.flag("--table-headers", "Prints the table header (default)"),
             Option.flag("--longnames", "Not needed: long node names always work")
-                    .or("-l"),
+                    .withAlias("-l"),
             Option.flag("--dry-run", "Checks the command line, and does not run the command"),
-            Option.ignored("--vhost", "<vhost>").or("-p"),
+            Option.ignored("--vhost", "<vhost>").withAlias("-p"),
             Option.ignored("--printer", "<printer>"),
-            Option.value(
+            Option.withValue(
                     "--erlang-cookie", "<cookie>", "The cookie of the cluster, in place of the configured secret"));
 
     /** The general options of rabbitmqctl that describe its installation. Help does not list them. */
-    private static final List<Option> UNLISTED = List.of(
+    private static final List<Option> UNLISTED_OPTIONS = List.of(
             Option.ignored("--rabbitmq-home", "<directory>"),
             Option.ignored("--data-dir", "<directory>"),
             Option.ignored("--mnesia-dir", "<directory>"),
@@ -63,26 +65,29 @@ public final class CommandLineParser {
     private CommandLineParser() {}
 
     /** The parts of a command line; options by long name. */
-    public record ParsedCommandLine(List<String> words, Map<String, String> options) {}
+    public record ParsedCommandLine(List<String> positionals, Map<String, String> options) {}
 
     /** Finds the name of the command. Options that are not known yet are ignored. */
-    public static String verb(String[] arguments) {
-        List<String> words = read(
-                        Stream.concat(GENERAL.stream(), UNLISTED.stream()).toList(), true, arguments)
-                .words();
-        return words.isEmpty() ? "" : words.get(0);
+    public static String findVerbName(String[] arguments) {
+        List<String> positionals = parseWith(
+                        Stream.concat(GENERAL_OPTIONS.stream(), UNLISTED_OPTIONS.stream())
+                                .toList(),
+                        true,
+                        arguments)
+                .positionals();
+        return positionals.isEmpty() ? "" : positionals.get(0);
     }
 
     /** Parses the command line of a known command. */
     public static ParsedCommandLine parse(Verb verb, String[] arguments) {
         // An unsupported command says why it fails, whatever its options are.
-        ParsedCommandLine parts = read(accepted(verb), verb.group() == Group.UNSUPPORTED, arguments);
-        int count = parts.words().size() - 1;
-        checkNumber(parts.options(), "priority");
-        checkNumber(parts.options(), "timeout");
-        parts.options().computeIfPresent("formatter", (name, value) -> value.toLowerCase(Locale.ROOT));
-        if (parts.options().containsKey("help")) {
-            return parts;
+        ParsedCommandLine parsed = parseWith(acceptedOptions(verb), verb.group() == Group.UNSUPPORTED, arguments);
+        int count = parsed.positionals().size() - 1;
+        checkNumber(parsed.options(), "priority");
+        checkNumber(parsed.options(), "timeout");
+        parsed.options().computeIfPresent("formatter", (name, value) -> value.toLowerCase(Locale.ROOT));
+        if (parsed.options().containsKey("help")) {
+            return parsed;
         }
         if (count < verb.arguments().min()) {
             throw new UsageException("Error (argument validation): not enough arguments.");
@@ -91,48 +96,52 @@ public final class CommandLineParser {
             throw new UsageException(
                     "Error (argument validation): too many arguments." + QuoteHint.of(String.join(" ", arguments)));
         }
-        return new ParsedCommandLine(parts.words().subList(1, count + 1), parts.options());
+        return new ParsedCommandLine(parsed.positionals().subList(1, count + 1), parsed.options());
     }
 
     /** The options that the help of a verb lists; only the general ones for null. */
-    public static List<Option> options(@Nullable Verb verb) {
+    public static List<Option> listedOptions(@Nullable Verb verb) {
         return verb == null
-                ? GENERAL
-                : Stream.concat(verb.options().stream(), general(verb).stream()).toList();
+                ? GENERAL_OPTIONS
+                : Stream.concat(verb.options().stream(), generalOptions(verb).stream())
+                        .toList();
     }
 
     /** The general options that a verb does not replace. */
-    static List<Option> general(Verb verb) {
-        return notReplaced(GENERAL, verb);
+    static List<Option> generalOptions(Verb verb) {
+        return notOverridden(GENERAL_OPTIONS, verb);
     }
 
     /** All options that a verb accepts. */
-    public static List<Option> accepted(Verb verb) {
-        return Stream.concat(options(verb).stream(), notReplaced(UNLISTED, verb).stream())
+    public static List<Option> acceptedOptions(Verb verb) {
+        return Stream.concat(listedOptions(verb).stream(), notOverridden(UNLISTED_OPTIONS, verb).stream())
                 .toList();
     }
 
-    private static List<Option> notReplaced(List<Option> general, Verb verb) {
-        Set<String> own = verb.options().stream().map(Option::name).collect(Collectors.toSet());
-        return general.stream().filter(each -> !own.contains(each.name())).toList();
+    private static List<Option> notOverridden(List<Option> general, Verb verb) {
+        Set<String> verbOptionNames = verb.options().stream().map(Option::name).collect(Collectors.toSet());
+        return general.stream()
+                .filter(option -> !verbOptionNames.contains(option.name()))
+                .toList();
     }
 
-    static CommandSpec command(List<Option> options) {
+    static CommandSpec commandSpec(List<Option> options) {
         CommandSpec command = CommandSpec.create().interpolateVariables(false);
-        options.forEach(each -> command.addOption(each.spec()));
+        options.forEach(option -> command.addOption(option.spec()));
         return command;
     }
 
-    private static ParsedCommandLine read(List<Option> known, boolean isUnknownAllowed, String[] arguments) {
+    private static ParsedCommandLine parseWith(
+            List<Option> knownOptions, boolean isUnknownAllowed, String[] arguments) {
         if (Stream.of(arguments).noneMatch(each -> each.startsWith("-"))) {
             return new ParsedCommandLine(List.of(arguments), new LinkedHashMap<>());
         }
-        PositionalParamSpec words = PositionalParamSpec.builder()
+        PositionalParamSpec positionalSpec = PositionalParamSpec.builder()
                 .arity("0..*")
                 .type(List.class)
                 .auxiliaryTypes(String.class)
                 .build();
-        CommandLine line = new CommandLine(command(known).addPositional(words))
+        CommandLine line = new CommandLine(commandSpec(knownOptions).addPositional(positionalSpec))
                 .setUnmatchedArgumentsAllowed(true)
                 .setOverwrittenOptionsAllowed(true)
                 .setTrimQuotes(false)
@@ -147,11 +156,12 @@ public final class CommandLineParser {
                     options.put(each.longestName().substring(2), value instanceof String text ? text : "");
                 }
             }
-            for (String other : result.unmatched()) {
-                if (known.stream().anyMatch(each -> !each.hasValue() && other.equals("--no-" + each.name()))) {
-                    options.remove(other.substring("--no-".length()));
+            for (String unmatched : result.unmatched()) {
+                if (knownOptions.stream()
+                        .anyMatch(option -> !option.hasValue() && unmatched.equals("--no-" + option.name()))) {
+                    options.remove(unmatched.substring("--no-".length()));
                 } else if (!isUnknownAllowed) {
-                    throw invalid(other, "");
+                    throw invalidOption(unmatched, "");
                 }
             }
             return new ParsedCommandLine(
@@ -167,11 +177,11 @@ public final class CommandLineParser {
     private static void checkNumber(Map<String, String> options, String name) {
         String value = options.get(name);
         if (value != null && !(value.matches("[-+]?[0-9]{1,10}") && new BigInteger(value).bitLength() < Integer.SIZE)) {
-            throw invalid("--" + name, value);
+            throw invalidOption("--" + name, value);
         }
     }
 
-    private static UsageException invalid(String option, String value) {
+    private static UsageException invalidOption(String option, String value) {
         return new UsageException(
                 "Error (argument validation): Invalid options for this command:\n" + option + " : " + value);
     }

@@ -7,14 +7,14 @@ import java.util.regex.Pattern;
 
 /** Any client can put control characters into a name. They are printed as octal escapes, such as {@code \033}. Pure. */
 public final class ControlCharacters {
-    private static final Pattern ALL = Pattern.compile("\\p{Cc}");
-    private static final Pattern COMMANDS = Pattern.compile("[\\p{Cc}&&[^\\t\\n]]");
+    private static final Pattern CONTROL_CHARS = Pattern.compile("\\p{Cc}");
+    private static final Pattern NON_LAYOUT_CONTROL_CHARS = Pattern.compile("[\\p{Cc}&&[^\\t\\n]]");
 
     private ControlCharacters() {}
 
     /** For a value that must stay within its column and row. */
-    public static String inCell(String text) {
-        return ALL.matcher(text).replaceAll(found -> escape("\\%03o", found.group()));
+    public static String escapeCell(String text) {
+        return CONTROL_CHARS.matcher(text).replaceAll(match -> escape("\\%03o", match.group()));
     }
 
     /**
@@ -22,16 +22,17 @@ public final class ControlCharacters {
      *
      * @param names those with a line feed or tab that the text may quote
      */
-    public static String inOutput(String text, Collection<String> names) {
-        String safe = text;
+    public static String escapeOutput(String text, Collection<String> names) {
+        String escaped = text;
         for (String name : names.stream()
                 .sorted(Comparator.comparing(String::length).reversed())
                 .toList()) {
-            safe = safe.replace(name, inCell(name));
+            escaped = escaped.replace(name, escapeCell(name));
         }
         // JSON may have the characters from DEL on as they are, so these get an escape that it understands.
-        return COMMANDS.matcher(safe)
-                .replaceAll(found -> escape(found.group().charAt(0) < ' ' ? "\\%03o" : "\\u%04x", found.group()));
+        return NON_LAYOUT_CONTROL_CHARS
+                .matcher(escaped)
+                .replaceAll(match -> escape(match.group().charAt(0) < ' ' ? "\\%03o" : "\\u%04x", match.group()));
     }
 
     private static String escape(String format, String character) {

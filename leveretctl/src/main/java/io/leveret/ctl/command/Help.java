@@ -8,24 +8,24 @@ import picocli.CommandLine.Model.CommandSpec;
 /** The help texts. */
 public final class Help {
     private static final int NAME_WIDTH = 29;
-    private static final int OPTION_WIDTH_MAX = 40;
+    private static final int MAX_OPTION_WIDTH = 40;
     private static final int WIDTH = 120;
 
     private Help() {}
 
     /** The usage of the program and the list of commands. */
-    public static String overview(String program, List<Verb> all) {
+    public static String overview(String program, List<Verb> verbs) {
         return "\nUsage\n\n" + program
                 + " [--node <node>] [--timeout <timeout>] [--longnames] [--quiet] <command> [<command options>]\n\n"
-                + "Available commands:\n" + commands(all) + "\nUse '" + program
+                + "Available commands:\n" + commands(verbs) + "\nUse '" + program
                 + " help <command>' to learn more about a specific command\n";
     }
 
     /** All commands, by group. */
-    public static String commands(List<Verb> all) {
+    public static String commands(List<Verb> verbs) {
         StringBuilder text = new StringBuilder();
         Group group = null;
-        for (Verb verb : all) {
+        for (Verb verb : verbs) {
             if (verb.group() != group) {
                 group = verb.group();
                 text.append('\n').append(group.heading()).append(":\n\n");
@@ -44,7 +44,7 @@ public final class Help {
         return section("Usage", verb.usageLine(program) + "\n\n" + verb.summary() + ".\n")
                 + section("Options", table(verb.options()))
                 + section("Columns", columns)
-                + section("General Options", table(CommandLineParser.general(verb)));
+                + section("General Options", table(CommandLineParser.generalOptions(verb)));
     }
 
     private static String section(String heading, String text) {
@@ -52,9 +52,9 @@ public final class Help {
     }
 
     private static String table(List<Option> options) {
-        CommandSpec command = CommandLineParser.command(options);
+        CommandSpec command = CommandLineParser.commandSpec(options);
         command.parser().separator(" ");
-        command.usageMessage().sortOptions(false).width(WIDTH).longOptionsMaxWidth(OPTION_WIDTH_MAX);
+        command.usageMessage().sortOptions(false).width(WIDTH).longOptionsMaxWidth(MAX_OPTION_WIDTH);
         return new CommandLine.Help(command, CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
                 .optionList();
     }

@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param arguments the positional arguments
  * @param options the options by long name, without dashes; a switch has an empty value
  * @param environment with the variables that come from the settings of RabbitMQ
- * @param givenEnvironment without them
+ * @param rawEnvironment without them
  */
 public record Invocation(
         String program,
@@ -29,11 +29,11 @@ public record Invocation(
         PrintStream out,
         PrintStream err,
         Map<String, String> environment,
-        Map<String, String> givenEnvironment) {
+        Map<String, String> rawEnvironment) {
     private static final String DEFAULT_VHOST = "/";
 
-    Invocation printingTo(PrintStream other) {
-        return new Invocation(program, arguments, options, client, other, err, environment, givenEnvironment);
+    Invocation withOutput(PrintStream newOut) {
+        return new Invocation(program, arguments, options, client, newOut, err, environment, rawEnvironment);
     }
 
     public String argument(int index) {
@@ -49,17 +49,17 @@ public record Invocation(
     }
 
     /** The value of an option that takes a number from 1 on. */
-    public int positive(String option, int byDefault) {
+    public int positiveIntOption(String option, int defaultValue) {
         String digits = options.get(option);
         if (digits != null && !digits.matches("[1-9][0-9]{0,8}")) {
             throw UsageException.badArgument("--" + option + " must be a positive integer");
         }
-        return digits == null ? byDefault : Integer.parseInt(digits);
+        return digits == null ? defaultValue : Integer.parseInt(digits);
     }
 
     /** The value of an option for which 0, the default, and a negative number mean none. */
-    public int count(String option) {
-        return options.getOrDefault(option, "0").matches("0+|-[0-9]+") ? 0 : positive(option, 0);
+    public int countOption(String option) {
+        return options.getOrDefault(option, "0").matches("0+|-[0-9]+") ? 0 : positiveIntOption(option, 0);
     }
 
     public String vhost() {
@@ -71,14 +71,14 @@ public record Invocation(
     }
 
     /** The address of a node that an argument names. */
-    public NodeAddress addressOf(String other) {
-        Map<String, String> forOthers = new HashMap<>(environment);
-        forOthers.remove("LEVERET_CONTROL");
-        return NodeAddress.of(other, forOthers);
+    public NodeAddress addressOf(String nodeName) {
+        Map<String, String> lookupEnvironment = new HashMap<>(environment);
+        lookupEnvironment.remove("LEVERET_CONTROL");
+        return NodeAddress.of(nodeName, lookupEnvironment);
     }
 
     /** Whether the output is a table for people. Other formats contain only data. */
-    boolean isForPeople() {
+    boolean isHumanReadable() {
         String formatter = formatter();
         return formatter.equals("table") || formatter.equals("pretty_table");
     }
@@ -93,32 +93,32 @@ public record Invocation(
 
     /** Whether informational messages are wanted. */
     public boolean isVerbose() {
-        return !has("quiet") && !has("silent") && isForPeople();
+        return !has("quiet") && !has("silent") && isHumanReadable();
     }
 
     /** Prints an informational message, unless the options or the format forbid it. */
-    public void say(String sentence) {
+    public void printInfo(String message) {
         if (isVerbose()) {
-            print(sentence);
+            print(message);
         }
     }
 
     /** Prints the outcome of a change. As in rabbitmqctl, {@code --quiet} does not suppress it. */
-    public void conclude(String sentence) {
-        if (!has("silent") && isForPeople()) {
-            print(sentence);
+    public void printOutcome(String message) {
+        if (!has("silent") && isHumanReadable()) {
+            print(message);
         }
     }
 
     /** Prints to standard error, which scripts do not parse. */
-    public void warn(String sentence) {
-        err.println(ControlCharacters.inOutput(
-                "Warning: " + sentence, client.names().all()));
+    public void warn(String message) {
+        err.println(ControlCharacters.escapeOutput(
+                "Warning: " + message, client.namesToEscape().all()));
     }
 
     /** Prints the sentence, or the object when the format is JSON. */
-    public void tell(String sentence, JsonNode object) {
-        print(isJson() ? ControlClient.JSON.writeValueAsString(object) : sentence);
+    public void printResult(String message, JsonNode object) {
+        print(isJson() ? ControlClient.JSON.writeValueAsString(object) : message);
     }
 
     /** Prints JSON on one line. */
@@ -128,21 +128,21 @@ public record Invocation(
 
     /** Prints a line of the result. */
     public void print(String line) {
-        out.println(ControlCharacters.inOutput(line, client.names().all()));
+        out.println(ControlCharacters.escapeOutput(line, client.namesToEscape().all()));
     }
 
     /** Prints a row whose cells are escaped or quoted. */
     void printRow(String row) {
-        out.println(ControlCharacters.inOutput(row, List.of()));
+        out.println(ControlCharacters.escapeOutput(row, List.of()));
     }
 
     /** Prints the sentence; in JSON as the member {@code message}. */
-    public void tell(String sentence) {
-        tell(sentence, ValueFormatter.NODES.objectNode().put("message", sentence));
+    public void printResult(String message) {
+        printResult(message, ValueFormatter.NODE_FACTORY.objectNode().put("message", message));
     }
 
     /** The failure of a health check: the text, or in JSON the findings. */
-    public CtlException failedCheck(String text, ObjectNode findings) {
+    public CtlException checkFailure(String text, ObjectNode findings) {
         return new CtlException(
                 CtlException.UNAVAILABLE,
                 isJson() ? ControlClient.JSON.writeValueAsString(findings.put("result", "error")) : text);

@@ -16,16 +16,16 @@ import tools.jackson.databind.JsonNode;
 public final class Listing {
     public static final Set<String> FORMATTERS = Set.of("table", "json", "json_stream", "csv", "pretty_table");
 
-    private static final String TO_LINES = "\u001b(0";
-    private static final String TO_LETTERS = "\u001b(B";
+    private static final String LINE_DRAWING_ON = "\u001b(0";
+    private static final String LINE_DRAWING_OFF = "\u001b(B";
 
-    private final Invocation call;
+    private final Invocation invocation;
     private final List<String> columns;
     private final List<List<JsonNode>> rows = new ArrayList<>();
-    private boolean isHeaderWanted = true;
+    private boolean includeHeader = true;
 
-    public Listing(Invocation call, List<String> columns) {
-        this.call = call;
+    public Listing(Invocation invocation, List<String> columns) {
+        this.invocation = invocation;
         this.columns = columns;
     }
 
@@ -33,21 +33,22 @@ public final class Listing {
      * Reads the requested columns, which may be separate arguments or have commas between them. Refuses unknown
      * columns.
      */
-    public static List<String> columns(Invocation call, List<String> byDefault, Set<String> known) {
-        List<String> asked = call.arguments().stream()
+    public static List<String> requestedColumns(
+            Invocation invocation, List<String> defaultColumns, Set<String> knownColumns) {
+        List<String> requested = invocation.arguments().stream()
                 .flatMap(argument -> List.of(argument.split("[,\\s]+")).stream())
                 .filter(column -> !column.isEmpty())
                 .distinct()
                 .toList();
-        List<String> unknown = asked.stream()
-                .filter(column -> !known.contains(column))
+        List<String> unknown = requested.stream()
+                .filter(column -> !knownColumns.contains(column))
                 .sorted()
                 .toList();
         if (!unknown.isEmpty()) {
             throw new UsageException(
                     "Error (argument validation): Info key(s) " + String.join(",", unknown) + " are not supported");
         }
-        return asked.isEmpty() ? byDefault : asked;
+        return requested.isEmpty() ? defaultColumns : requested;
     }
 
     /** Adds a row. The values are given by column. */
@@ -71,14 +72,14 @@ public final class Listing {
 
     /** Prints a list without a header. */
     public void printWithoutHeader() {
-        isHeaderWanted = false;
+        includeHeader = false;
         print(true);
     }
 
     private void print(boolean isList) {
-        switch (call.formatter()) {
+        switch (invocation.formatter()) {
             case "json" -> printJson(isList);
-            case "json_stream" -> rows.forEach(row -> call.printRow(json(row)));
+            case "json_stream" -> rows.forEach(row -> invocation.printRow(json(row)));
             case "csv" -> printCsv();
             case "pretty_table" -> printPretty();
             default -> printTable(isList);
@@ -86,22 +87,22 @@ public final class Listing {
     }
 
     private boolean hasHeader() {
-        return isHeaderWanted && !call.has("no-table-headers") && !call.has("silent");
+        return includeHeader && !invocation.has("no-table-headers") && !invocation.has("silent");
     }
 
     private void printTable(boolean isList) {
         if (rows.isEmpty()) {
             if (isList) {
-                call.printRow("");
+                invocation.printRow("");
             }
             return;
         }
         if (hasHeader()) {
-            call.printRow(String.join("\t", columns));
+            invocation.printRow(String.join("\t", columns));
         }
-        rows.forEach(row -> call.printRow(row.stream()
-                .map(ValueFormatter::plain)
-                .map(ControlCharacters::inCell)
+        rows.forEach(row -> invocation.printRow(row.stream()
+                .map(ValueFormatter::toPlainText)
+                .map(ControlCharacters::escapeCell)
                 .collect(Collectors.joining("\t"))));
     }
 
@@ -110,41 +111,42 @@ public final class Listing {
             return;
         }
         if (hasHeader()) {
-            call.printRow(columns.stream().map(Listing::quoted).collect(Collectors.joining(",")));
+            invocation.printRow(columns.stream().map(Listing::quote).collect(Collectors.joining(",")));
         }
-        rows.forEach(row -> call.printRow(row.stream()
-                .map(value -> quoted(notAFormula(ValueFormatter.plain(value))))
+        rows.forEach(row -> invocation.printRow(row.stream()
+                .map(value -> quote(escapeFormula(ValueFormatter.toPlainText(value))))
                 .collect(Collectors.joining(","))));
     }
 
     /** A spreadsheet would evaluate such a text, even in quotes. */
-    private static String notAFormula(String text) {
+    private static String escapeFormula(String text) {
         boolean isFormula = !text.isEmpty() && "=+-@\t\n".indexOf(text.charAt(0)) >= 0 && !text.matches("-[0-9.]*");
         return isFormula ? "'" + text : text;
     }
 
-    private static String quoted(String text) {
+    private static String quote(String text) {
         return "\"" + text.replace("\"", "\"\"") + "\"";
     }
 
     private void printJson(boolean isList) {
         if (rows.isEmpty() && isList) {
-            call.printRow("[]");
+            invocation.printRow("[]");
             return;
         }
-        call.printRow("[");
+        invocation.printRow("[");
         String separator = "";
         for (List<JsonNode> row : rows) {
-            call.printRow(separator + json(row));
+            invocation.printRow(separator + json(row));
             separator = ",";
         }
-        call.printRow("]");
+        invocation.printRow("]");
     }
 
     private String json(List<JsonNode> row) {
         List<String> members = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
-            members.add(ControlClient.JSON.writeValueAsString(columns.get(i)) + ":" + ValueFormatter.json(row.get(i)));
+            members.add(
+                    ControlClient.JSON.writeValueAsString(columns.get(i)) + ":" + ValueFormatter.toJson(row.get(i)));
         }
         return "{" + String.join(",", members) + "}";
     }
@@ -156,8 +158,8 @@ public final class Listing {
         }
         List<List<String>> cells = rows.stream()
                 .map(row -> row.stream()
-                        .map(Listing::cell)
-                        .map(ControlCharacters::inCell)
+                        .map(Listing::formatCell)
+                        .map(ControlCharacters::escapeCell)
                         .toList())
                 .toList();
         int[] widths = new int[columns.size()];
@@ -165,58 +167,64 @@ public final class Listing {
             int column = i;
             widths[i] = Math.max(
                     columns.get(i).length(),
-                    cells.stream().mapToInt(row -> width(row.get(column))).max().orElse(0));
+                    cells.stream()
+                            .mapToInt(row -> displayWidth(row.get(column)))
+                            .max()
+                            .orElse(0));
         }
-        call.out().println(rule(widths, "l", "w", "k"));
+        invocation.out().println(horizontalRule(widths, "l", "w", "k"));
         StringBuilder header = new StringBuilder();
         for (int i = 0; i < widths.length; i++) {
-            header.append(bar()).append(" \u001b[1m").append(columns.get(i)).append("\u001b[0m");
+            header.append(verticalBar())
+                    .append(" \u001b[1m")
+                    .append(columns.get(i))
+                    .append("\u001b[0m");
             header.append(" ".repeat(widths[i] - columns.get(i).length() + 1));
         }
-        call.out().println(header + bar());
+        invocation.out().println(header + verticalBar());
         for (List<String> row : cells) {
-            call.out().println(rule(widths, "t", "n", "u"));
+            invocation.out().println(horizontalRule(widths, "t", "n", "u"));
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < widths.length; i++) {
-                line.append(bar()).append(' ').append(row.get(i));
-                line.append(" ".repeat(widths[i] - width(row.get(i)) + 1));
+                line.append(verticalBar()).append(' ').append(row.get(i));
+                line.append(" ".repeat(widths[i] - displayWidth(row.get(i)) + 1));
             }
-            call.out().println(line + bar());
+            invocation.out().println(line + verticalBar());
         }
-        call.out().println(rule(widths, "m", "v", "j"));
+        invocation.out().println(horizontalRule(widths, "m", "v", "j"));
     }
 
     /** The columns that a terminal uses: two for East Asian letters and emoji, and none for combining marks. */
-    private static int width(String text) {
+    private static int displayWidth(String text) {
         return text.codePoints()
                 .map(each -> Character.getType(each) == Character.NON_SPACING_MARK ? 0 : isWide(each) ? 2 : 1)
                 .sum();
     }
 
-    private static boolean isWide(int letter) {
-        return (letter >= 0x2E80 && letter <= 0xA4CF)
-                || (letter >= 0xAC00 && letter <= 0xD7A3)
-                || (letter >= 0xFF01 && letter <= 0xFF60)
-                || (letter >= 0x1F300 && letter <= 0x1FAFF)
-                || Character.isIdeographic(letter);
+    private static boolean isWide(int codePoint) {
+        return (codePoint >= 0x2E80 && codePoint <= 0xA4CF)
+                || (codePoint >= 0xAC00 && codePoint <= 0xD7A3)
+                || (codePoint >= 0xFF01 && codePoint <= 0xFF60)
+                || (codePoint >= 0x1F300 && codePoint <= 0x1FAFF)
+                || Character.isIdeographic(codePoint);
     }
 
     /** Formats a value. Lists have no brackets. */
-    private static String cell(JsonNode value) {
+    private static String formatCell(JsonNode value) {
         return value != null && value.isArray()
-                ? value.values().stream().map(ValueFormatter::plain).collect(Collectors.joining(", "))
-                : ValueFormatter.plain(value);
+                ? value.values().stream().map(ValueFormatter::toPlainText).collect(Collectors.joining(", "))
+                : ValueFormatter.toPlainText(value);
     }
 
-    private static String bar() {
-        return TO_LINES + "x" + TO_LETTERS;
+    private static String verticalBar() {
+        return LINE_DRAWING_ON + "x" + LINE_DRAWING_OFF;
     }
 
-    private static String rule(int[] widths, String left, String cross, String right) {
-        StringBuilder line = new StringBuilder(TO_LINES).append(left);
+    private static String horizontalRule(int[] widths, String left, String cross, String right) {
+        StringBuilder line = new StringBuilder(LINE_DRAWING_ON).append(left);
         for (int i = 0; i < widths.length; i++) {
             line.append("q".repeat(widths[i] + 2)).append(i < widths.length - 1 ? cross : right);
         }
-        return line.append(TO_LETTERS).toString();
+        return line.append(LINE_DRAWING_OFF).toString();
     }
 }

@@ -15,15 +15,15 @@ import picocli.CommandLine.Model.OptionSpec;
 public record Option(List<String> spellings, String label, String description, boolean hasEffect) {
     /** For a verb that is scoped to a vhost. The other verbs accept it with a warning. */
     public static final Option VHOST =
-            value("--vhost", "<vhost>", "The virtual host to use").or("-p");
+            withValue("--vhost", "<vhost>", "The virtual host to use").withAlias("-p");
 
     /** An option without a value. */
     public static Option flag(String spelling, String description) {
-        return value(spelling, "", description);
+        return withValue(spelling, "", description);
     }
 
     /** An option with a value. */
-    public static Option value(String spelling, String label, String description) {
+    public static Option withValue(String spelling, String label, String description) {
         return new Option(List.of(spelling), label, description, true);
     }
 
@@ -33,7 +33,7 @@ public record Option(List<String> spellings, String label, String description, b
     }
 
     /** The same option with one more spelling. */
-    public Option or(String spelling) {
+    public Option withAlias(String spelling) {
         return new Option(
                 Stream.concat(spellings.stream(), Stream.of(spelling)).toList(), label, description, hasEffect);
     }

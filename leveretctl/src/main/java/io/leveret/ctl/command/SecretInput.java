@@ -20,19 +20,19 @@ public final class SecretInput {
     public static String read(PrintStream err) {
         Console console = System.console();
         if (console != null) {
-            char[] typed = console.readPassword(PROMPT);
-            if (typed == null) {
-                throw missing();
+            char[] password = console.readPassword(PROMPT);
+            if (password == null) {
+                throw emptyInputError();
             }
-            return new String(typed);
+            return new String(password);
         }
         // Java has no console when the output goes to a pipe, although the input may still be a terminal.
         if (!stty("-echo")) {
-            return line();
+            return readLine();
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stty("echo")));
         err.print(PROMPT);
-        String line = line();
+        String line = readLine();
         err.println();
         return line;
     }
@@ -44,17 +44,17 @@ public final class SecretInput {
                     .redirectInput(ProcessBuilder.Redirect.INHERIT)
                     .start();
             return stty.onExit().join().exitValue() == 0;
-        } catch (IOException noSuchProgram) {
+        } catch (IOException e) {
             return false;
         }
     }
 
-    private static String line() {
+    private static String readLine() {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         try {
             int next = System.in.read();
             if (next < 0) {
-                throw missing();
+                throw emptyInputError();
             }
             for (; next >= 0 && next != '\n'; next = System.in.read()) {
                 if (line.size() == Credentials.SECRET_BYTES_MAX) {
@@ -70,7 +70,7 @@ public final class SecretInput {
         return line.toString(StandardCharsets.UTF_8).replaceFirst("\r$", "");
     }
 
-    private static CtlException missing() {
+    private static CtlException emptyInputError() {
         return CtlException.error(CtlException.USAGE, "Standard input is empty. Give the password or the token there");
     }
 }

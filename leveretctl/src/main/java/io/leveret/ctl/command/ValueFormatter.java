@@ -11,26 +11,26 @@ import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Formats values for listings. */
 public final class ValueFormatter {
-    public static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+    public static final JsonNodeFactory NODE_FACTORY = JsonNodeFactory.instance;
 
     private ValueFormatter() {}
 
-    public static JsonNode of(@Nullable String text) {
-        return NODES.stringNode(text == null ? "" : text);
+    public static JsonNode toNode(@Nullable String text) {
+        return NODE_FACTORY.stringNode(text == null ? "" : text);
     }
 
-    public static JsonNode of(long number) {
-        return NODES.numberNode(number);
+    public static JsonNode toNode(long number) {
+        return NODE_FACTORY.numberNode(number);
     }
 
-    public static JsonNode of(List<String> texts) {
-        var array = NODES.arrayNode();
-        texts.forEach(array::add);
+    public static JsonNode toNode(List<String> strings) {
+        var array = NODE_FACTORY.arrayNode();
+        strings.forEach(array::add);
         return array;
     }
 
     /** For a table: a missing value is empty, a list is {@code [a, b]}, and an object is {@code [{"k",v}]}. */
-    public static String plain(@Nullable JsonNode value) {
+    public static String toPlainText(@Nullable JsonNode value) {
         if (value == null || value.isNull() || value.isMissingNode()) {
             return "";
         }
@@ -38,37 +38,38 @@ public final class ValueFormatter {
             return value.stringValue();
         }
         if (value.isArray()) {
-            return value.values().stream().map(ValueFormatter::plain).collect(Collectors.joining(", ", "[", "]"));
+            return value.values().stream().map(ValueFormatter::toPlainText).collect(Collectors.joining(", ", "[", "]"));
         }
-        return value.isObject() ? pairs(value) : ControlClient.JSON.writeValueAsString(value);
+        return value.isObject() ? formatPairs(value) : ControlClient.JSON.writeValueAsString(value);
     }
 
-    private static String pairs(JsonNode object) {
+    private static String formatPairs(JsonNode object) {
         return object.properties().stream()
                 .map(entry -> "{\"" + entry.getKey() + "\"," + pairValue(entry.getValue()) + "}")
                 .collect(Collectors.joining(",", "[", "]"));
     }
 
     private static String pairValue(JsonNode value) {
-        return value.isObject() ? pairs(value) : ControlClient.JSON.writeValueAsString(value);
+        return value.isObject() ? formatPairs(value) : ControlClient.JSON.writeValueAsString(value);
     }
 
     /** For JSON: a missing value is an empty text, and an object of arguments is {@code [["k","longstr","v"]]}. */
-    static String json(@Nullable JsonNode value) {
+    static String toJson(@Nullable JsonNode value) {
         if (value == null || value.isNull() || value.isMissingNode()) {
             return "\"\"";
         }
-        return ControlClient.JSON.writeValueAsString(value.isObject() ? typed(value) : value);
+        return ControlClient.JSON.writeValueAsString(value.isObject() ? toTypedTable(value) : value);
     }
 
-    private static JsonNode typed(JsonNode object) {
-        var rows = NODES.arrayNode();
+    private static JsonNode toTypedTable(JsonNode object) {
+        var rows = NODE_FACTORY.arrayNode();
         for (Map.Entry<String, JsonNode> entry : object.properties()) {
             JsonNode value = entry.getValue();
-            rows.add(NODES.arrayNode()
+            rows.add(NODE_FACTORY
+                    .arrayNode()
                     .add(entry.getKey())
                     .add(typeName(value))
-                    .add(value.isObject() ? typed(value) : value));
+                    .add(value.isObject() ? toTypedTable(value) : value));
         }
         return rows;
     }

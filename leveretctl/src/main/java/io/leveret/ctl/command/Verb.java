@@ -30,7 +30,7 @@ public record Verb(String name, Group group, String summary, Arguments arguments
     @FunctionalInterface
     public interface Action {
         /** Runs the command and prints its output. Throws an exception if it fails. */
-        void run(Invocation call);
+        void run(Invocation invocation);
     }
 
     /** A command without arguments and options of its own. */
@@ -62,8 +62,8 @@ public record Verb(String name, Group group, String summary, Arguments arguments
         return new Verb(name, group, summary, new Arguments("[<column> ...]", 0, ANY_NUMBER, columns), options, action);
     }
 
-    public Verb withOptions(Option... own) {
-        return new Verb(name, group, summary, arguments, List.of(own), action);
+    public Verb withOptions(Option... verbOptions) {
+        return new Verb(name, group, summary, arguments, List.of(verbOptions), action);
     }
 
     public String usageLine(String program) {
@@ -77,22 +77,25 @@ public record Verb(String name, Group group, String summary, Arguments arguments
     }
 
     /** Runs the command. In JSON, one that has nothing to say still prints its success, unless it follows a stream. */
-    public void run(Invocation call) {
-        if (!call.isJson() || options.stream().anyMatch(each -> each.name().equals("duration"))) {
-            action.run(call);
+    public void run(Invocation invocation) {
+        if (!invocation.isJson()
+                || options.stream().anyMatch(option -> option.name().equals("duration"))) {
+            action.run(invocation);
             return;
         }
-        TrackingOutputStream noted = new TrackingOutputStream(call.out());
-        action.run(call.printingTo(new PrintStream(noted, false, StandardCharsets.UTF_8)));
-        if (!noted.isUsed) {
-            call.print(
-                    ValueFormatter.NODES.objectNode().put("node", call.node()).put("result", "ok"));
+        TrackingOutputStream trackedOut = new TrackingOutputStream(invocation.out());
+        action.run(invocation.withOutput(new PrintStream(trackedOut, false, StandardCharsets.UTF_8)));
+        if (!trackedOut.hasOutput) {
+            invocation.print(ValueFormatter.NODE_FACTORY
+                    .objectNode()
+                    .put("node", invocation.node())
+                    .put("result", "ok"));
         }
     }
 
     /** Notes whether anything was written. */
     private static final class TrackingOutputStream extends FilterOutputStream {
-        private boolean isUsed;
+        private boolean hasOutput;
 
         TrackingOutputStream(PrintStream out) {
             super(out);
@@ -100,7 +103,7 @@ public record Verb(String name, Group group, String summary, Arguments arguments
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            isUsed = true;
+            hasOutput = true;
             out.write(bytes, offset, length);
         }
     }

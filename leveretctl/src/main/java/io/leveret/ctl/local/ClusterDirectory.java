@@ -28,7 +28,7 @@ record ClusterDirectory(Path path) {
         }
     }
 
-    void create(int nodes) throws IOException {
+    void writeNodeCount(int nodes) throws IOException {
         Files.writeString(path.resolve("nodes"), nodes + "\n");
     }
 
@@ -40,18 +40,18 @@ record ClusterDirectory(Path path) {
         }
         return IntStream.rangeClosed(1, Integer.parseInt(highest))
                 .mapToObj(LocalNode::new)
-                .filter(each -> !Files.exists(removal(each)))
+                .filter(node -> !Files.exists(removalMarker(node)))
                 .toList();
     }
 
     /** The nodes that hold queues. */
     List<LocalNode> brokers() throws IOException {
-        return nodes().stream().filter(each -> !isWitness(each)).toList();
+        return nodes().stream().filter(node -> !isWitness(node)).toList();
     }
 
-    LocalNode member(String name) throws IOException {
+    LocalNode requireMember(String name) throws IOException {
         requireCluster();
-        LocalNode node = LocalNode.named(name);
+        LocalNode node = LocalNode.fromName(name);
         if (!nodes().contains(node)) {
             throw new LocalCommandException("the cluster has no " + node + ". 'bin/leveret status' shows its nodes");
         }
@@ -59,66 +59,68 @@ record ClusterDirectory(Path path) {
     }
 
     boolean isWitness(LocalNode node) {
-        return Files.exists(of(node.name()).resolve("witness"));
+        return Files.exists(processDirectory(node.name()).resolve("witness"));
     }
 
     /** Takes the lowest free number. */
     LocalNode add(boolean isWitness) throws IOException {
-        List<LocalNode> taken = nodes();
-        LocalNode node = IntStream.rangeClosed(1, LocalNode.NUMBER_MAX)
+        List<LocalNode> existing = nodes();
+        LocalNode node = IntStream.rangeClosed(1, LocalNode.MAX_NUMBER)
                 .mapToObj(LocalNode::new)
-                .filter(each -> !taken.contains(each))
+                .filter(each -> !existing.contains(each))
                 .findFirst()
                 .orElseThrow(() -> new LocalCommandException("a local cluster can have at most 9 nodes"));
-        Files.createDirectories(of(node.name()));
+        Files.createDirectories(processDirectory(node.name()));
         if (isWitness) {
-            Files.writeString(of(node.name()).resolve("witness"), "");
+            Files.writeString(processDirectory(node.name()).resolve("witness"), "");
         }
-        if (!Files.deleteIfExists(removal(node))) {
-            create(node.number());
+        if (!Files.deleteIfExists(removalMarker(node))) {
+            writeNodeCount(node.number());
         }
         return node;
     }
 
     void markRemoved(LocalNode node) throws IOException {
-        Files.createDirectories(removed());
-        Files.writeString(removal(node), "");
+        Files.createDirectories(removedDirectory());
+        Files.writeString(removalMarker(node), "");
     }
 
-    Path removed() {
+    Path removedDirectory() {
         return path.resolve("removed");
     }
 
-    private Path removal(LocalNode node) {
-        return removed().resolve(Integer.toString(node.number()));
+    private Path removalMarker(LocalNode node) {
+        return removedDirectory().resolve(Integer.toString(node.number()));
     }
 
     /** The folder of a process. */
-    Path of(String process) {
+    Path processDirectory(String process) {
         return path.resolve(process);
     }
 
-    Path log(String process) {
-        return of(process).resolve("node.log");
+    Path logFile(String process) {
+        return processDirectory(process).resolve("node.log");
     }
 
     /** The file with the cluster's secret. The first call stores the secret of the environment, or a random one. */
-    Path secret(Map<String, String> environment) throws IOException {
-        String given = environment.getOrDefault("LEVERET_SECRET", "").strip();
-        String named = environment.getOrDefault("LEVERET_SECRET_FILE", "");
-        if (!named.isEmpty()) {
-            if (!Files.isReadable(Path.of(named))) {
-                throw new LocalCommandException("LEVERET_SECRET_FILE: " + named + " cannot be read");
+    Path ensureSecretFile(Map<String, String> environment) throws IOException {
+        String configuredSecret = environment.getOrDefault("LEVERET_SECRET", "").strip();
+        String configuredFile = environment.getOrDefault("LEVERET_SECRET_FILE", "");
+        if (!configuredFile.isEmpty()) {
+            if (!Files.isReadable(Path.of(configuredFile))) {
+                throw new LocalCommandException("LEVERET_SECRET_FILE: " + configuredFile + " cannot be read");
             }
-            given = Files.readString(Path.of(named)).strip();
+            configuredSecret = Files.readString(Path.of(configuredFile)).strip();
         }
         Path file = path.resolve("secret");
         if (!Files.exists(file) || Files.size(file) == 0) {
             byte[] random = new byte[SECRET_BYTES];
             new SecureRandom().nextBytes(random);
-            Files.writeString(file, given.isEmpty() ? Base64.getEncoder().encodeToString(random) : given);
+            Files.writeString(
+                    file, configuredSecret.isEmpty() ? Base64.getEncoder().encodeToString(random) : configuredSecret);
         }
-        if (!given.isEmpty() && !given.equals(Files.readString(file).strip())) {
+        if (!configuredSecret.isEmpty()
+                && !configuredSecret.equals(Files.readString(file).strip())) {
             throw new LocalCommandException("the cluster in " + path + " has another secret than LEVERET_SECRET_FILE or"
                     + " LEVERET_SECRET. Unset these, or use another --data");
         }
@@ -126,20 +128,20 @@ record ClusterDirectory(Path path) {
     }
 
     /** The entries of a folder in the order of their names, or none if it does not exist. */
-    static List<Path> entries(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+    static List<Path> entries(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> all = Files.list(folder)) {
-            return all.sorted().toList();
+        try (Stream<Path> paths = Files.list(directory)) {
+            return paths.sorted().toList();
         }
     }
 
-    static void deleteTree(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            try (Stream<Path> all = Files.walk(folder)) {
-                for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(each);
+    static void deleteTree(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            try (Stream<Path> paths = Files.walk(directory)) {
+                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(path);
                 }
             }
         }

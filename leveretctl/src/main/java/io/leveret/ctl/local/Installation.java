@@ -23,11 +23,11 @@ record Installation(Path home, Path lib) {
         return home.resolve("bin").resolve(name);
     }
 
-    Path node() {
+    Path nodeJar() {
         return lib.resolve("node-service.jar");
     }
 
-    Path admin() {
+    Path adminJar() {
         return lib.resolve("admin-ui.jar");
     }
 
@@ -35,10 +35,10 @@ record Installation(Path home, Path lib) {
     void install(boolean isInUse, PrintStream out) throws IOException {
         Files.createDirectories(lib);
         // The admin's archive of classes would take longer to write than several of its starts save.
-        Path admin = unpack(
+        Path adminDirectory = unpack(
                 "admin-ui",
                 "admin-",
-                (jar, folder) -> List.of(
+                (jar, directory) -> List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-Djarmode=tools",
@@ -49,16 +49,16 @@ record Installation(Path home, Path lib) {
                         "--application-filename",
                         "admin-ui.jar",
                         "--destination",
-                        folder));
-        Path node = unpack("node-service", "node-", (jar, folder) -> {
+                        directory));
+        Path nodeDirectory = unpack("node-service", "node-", (jar, directory) -> {
             out.println("preparing this build for fast starts, which takes a minute or two …");
-            return List.of(script("prepare-node").toString(), jar, folder);
+            return List.of(script("prepare-node").toString(), jar, directory);
         });
-        for (Path each : isInUse ? List.<Path>of() : ClusterDirectory.entries(lib)) {
-            if (each.getFileName().toString().matches("(node|admin)-\\d+")
-                    && !each.equals(node)
-                    && !each.equals(admin)) {
-                ClusterDirectory.deleteTree(each);
+        for (Path path : isInUse ? List.<Path>of() : ClusterDirectory.entries(lib)) {
+            if (path.getFileName().toString().matches("(node|admin)-\\d+")
+                    && !path.equals(nodeDirectory)
+                    && !path.equals(adminDirectory)) {
+                ClusterDirectory.deleteTree(path);
             }
         }
     }
@@ -70,37 +70,37 @@ record Installation(Path home, Path lib) {
      */
     private Path unpack(String module, String prefix, BiFunction<String, String, List<String>> command)
             throws IOException {
-        Path jar = packaged(module);
-        Path folder = lib.resolve(prefix + checksum(jar));
+        Path jar = findPackagedJar(module);
+        Path directory = lib.resolve(prefix + checksum(jar));
         Path link = lib.resolve(module + ".jar");
-        Path target = lib.relativize(folder).resolve(link.getFileName());
+        Path target = lib.relativize(directory).resolve(link.getFileName());
         if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(target) || !Files.exists(link)) {
-            Process process = new ProcessBuilder(command.apply(jar.toString(), folder.toString()))
+            Process process = new ProcessBuilder(command.apply(jar.toString(), directory.toString()))
                     .inheritIO()
                     .start();
             if (process.onExit().join().exitValue() != 0) {
-                throw new LocalCommandException(jar + " cannot be unpacked into " + folder);
+                throw new LocalCommandException(jar + " cannot be unpacked into " + directory);
             }
             Files.deleteIfExists(link);
             Files.createSymbolicLink(link, target);
         }
-        return folder;
+        return directory;
     }
 
-    private Path packaged(String module) throws IOException {
+    private Path findPackagedJar(String module) throws IOException {
         return ClusterDirectory.entries(home.resolve(module).resolve("target")).stream()
-                .filter(each -> each.getFileName().toString().matches(module + "-.*\\.jar"))
+                .filter(path -> path.getFileName().toString().matches(module + "-.*\\.jar"))
                 .findFirst()
                 .orElse(home.resolve(module + ".jar"));
     }
 
     /** An archive of classes holds for one jar and one build of Java. */
     private static long checksum(Path jar) throws IOException {
-        CRC32 sum = new CRC32();
-        try (InputStream in = new CheckedInputStream(Files.newInputStream(jar), sum)) {
+        CRC32 crc = new CRC32();
+        try (InputStream in = new CheckedInputStream(Files.newInputStream(jar), crc)) {
             in.transferTo(OutputStream.nullOutputStream());
         }
-        sum.update((System.getProperty("java.home") + Runtime.version()).getBytes(StandardCharsets.UTF_8));
-        return sum.getValue();
+        crc.update((System.getProperty("java.home") + Runtime.version()).getBytes(StandardCharsets.UTF_8));
+        return crc.getValue();
     }
 }

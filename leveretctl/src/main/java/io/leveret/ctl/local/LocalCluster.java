@@ -12,63 +12,64 @@ import java.util.OptionalInt;
 
 /** The commands of {@code bin/leveret}. One thread. */
 final class LocalCluster {
-    private static final int USUAL_NODES = 3;
+    private static final int DEFAULT_NODE_COUNT = 3;
     private static final int EARLY_FAILURE_SECONDS = 5;
 
-    private final ClusterDirectory folder;
-    private final ProcessManager processes;
-    private final Installation programs;
+    private final ClusterDirectory directory;
+    private final ProcessManager processManager;
+    private final Installation installation;
     private final Map<String, String> environment;
-    private final SavedEnvironment given;
+    private final SavedEnvironment currentSettings;
     private final PrintStream out;
     private final PrintStream err;
 
     LocalCluster(Path home, Path data, Map<String, String> environment, PrintStream out, PrintStream err) {
-        this.folder = new ClusterDirectory(data);
-        this.processes = new ProcessManager(folder);
-        this.programs = new Installation(home, data.resolve("lib"));
+        this.directory = new ClusterDirectory(data);
+        this.processManager = new ProcessManager(directory);
+        this.installation = new Installation(home, data.resolve("lib"));
         this.environment = environment;
-        this.given = SavedEnvironment.of(environment, Path.of("").toAbsolutePath());
+        this.currentSettings = SavedEnvironment.of(environment, Path.of("").toAbsolutePath());
         this.out = out;
         this.err = err;
     }
 
-    void up(OptionalInt wanted, boolean hasWitness) throws IOException {
-        prepareFolder(wanted, hasWitness);
-        Launcher launcher = launcher(given);
-        boolean isRunning = names().stream().anyMatch(processes::runs);
+    void up(OptionalInt requestedNodes, boolean hasWitness) throws IOException {
+        prepareDirectory(requestedNodes, hasWitness);
+        Launcher launcher = launcher(currentSettings);
+        boolean isRunning = processNames().stream().anyMatch(processManager::isRunning);
         if (isRunning
-                && !given.variables()
-                        .equals(SavedEnvironment.of(Map.of(), given.directory())
-                                .over(settingsFile())
+                && !currentSettings
+                        .variables()
+                        .equals(SavedEnvironment.of(Map.of(), currentSettings.directory())
+                                .mergeWithSaved(settingsFile())
                                 .variables())) {
             err.println(
                     "The settings differ from those of the last 'up'. Running processes get them at their next start.");
         }
-        given.store(settingsFile());
-        programs.install(isRunning, out);
-        List<LocalNode> nodes = folder.nodes();
+        currentSettings.store(settingsFile());
+        installation.install(isRunning, out);
+        List<LocalNode> nodes = directory.nodes();
         List<LocalNode> drained = new ArrayList<>();
-        for (LocalNode each : nodes) {
-            if (launcher.isDrained(each)) {
-                drained.add(each);
+        for (LocalNode node : nodes) {
+            if (launcher.isDrained(node)) {
+                drained.add(node);
             }
         }
         // The first command after a build writes the archive of the command line.
-        launcher.ctl(nodes.get(0), "help");
-        for (LocalNode each : nodes) {
-            launcher.launch(each);
+        launcher.runCtl(nodes.get(0), "help");
+        for (LocalNode node : nodes) {
+            launcher.launch(node);
         }
         launcher.launchAdmin();
-        nodes.stream().filter(each -> !drained.contains(each)).forEach(launcher::await);
+        nodes.stream().filter(node -> !drained.contains(node)).forEach(launcher::await);
         launcher.awaitAdmin();
 
-        out.println(
-                "Leveret runs: " + folder.brokers().size() + " nodes and the admin. Data and logs: " + folder.path());
-        nodes.forEach(this::describe);
-        warnOfTwo(nodes.size());
-        drained.forEach(each -> out.println(
-                "  " + each + " is drained, and refuses clients until 'bin/leveretctl -n " + each + " revive'"));
+        out.println("Leveret runs: " + directory.brokers().size() + " nodes and the admin. Data and logs: "
+                + directory.path());
+        nodes.forEach(this::printNode);
+        warnIfTwoNodes(nodes.size());
+        drained.forEach(node -> out.println(
+                "  " + node + " is drained, and refuses clients until 'bin/leveretctl -n " + node + " revive'"));
         out.print("""
                   management UI   URL   (guest / guest)
                 Try first: mirror every queue whose name begins with ha., then look at Queues in the management UI
@@ -77,69 +78,70 @@ final class LocalCluster {
                 """.replace("URL", launcher.adminUrl()));
     }
 
-    private void prepareFolder(OptionalInt wanted, boolean hasWitness) throws IOException {
+    private void prepareDirectory(OptionalInt requestedNodes, boolean hasWitness) throws IOException {
         try {
-            Files.createDirectories(folder.path());
+            Files.createDirectories(directory.path());
         } catch (IOException e) {
             throw new LocalCommandException(
-                    folder.path() + " cannot be created. Name another directory with --data or LEVERET_DATA");
+                    directory.path() + " cannot be created. Name another directory with --data or LEVERET_DATA");
         }
-        if (!folder.hasCluster()) {
-            folder.create(wanted.orElse(USUAL_NODES));
+        if (!directory.hasCluster()) {
+            directory.writeNodeCount(requestedNodes.orElse(DEFAULT_NODE_COUNT));
             if (hasWitness) {
-                folder.add(true);
+                directory.add(true);
             }
         }
-        int count = folder.brokers().size();
-        if (wanted.orElse(count) != count) {
-            throw new LocalCommandException(folder.path() + " has a cluster of " + count + " nodes. Use --nodes "
+        int count = directory.brokers().size();
+        if (requestedNodes.orElse(count) != count) {
+            throw new LocalCommandException(directory.path() + " has a cluster of " + count + " nodes. Use --nodes "
                     + count + " and then 'add' or 'remove', or another --data");
         }
-        if (hasWitness && folder.nodes().size() == count) {
+        if (hasWitness && directory.nodes().size() == count) {
             throw new LocalCommandException(
-                    "the cluster in " + folder.path() + " has no witness. Use 'up' and then 'add --witness'");
+                    "the cluster in " + directory.path() + " has no witness. Use 'up' and then 'add --witness'");
         }
         // An earlier release made these readable for others.
-        for (String each : names()) {
-            if (Files.isDirectory(folder.of(each))) {
-                Files.setPosixFilePermissions(folder.of(each), PosixFilePermissions.fromString("rwx------"));
+        for (String each : processNames()) {
+            if (Files.isDirectory(directory.processDirectory(each))) {
+                Files.setPosixFilePermissions(
+                        directory.processDirectory(each), PosixFilePermissions.fromString("rwx------"));
             }
         }
     }
 
     void add(boolean isWitness) throws IOException {
-        LocalNode node = new LocalMembership(folder, processes, launcher(), out).add(isWitness);
+        LocalNode node = new LocalMembership(directory, processManager, launcher(), out).add(isWitness);
         out.println(node + " has joined the cluster");
-        describe(node);
-        warnOfTwo(members());
+        printNode(node);
+        warnIfTwoNodes(fetchMemberCount());
     }
 
     void remove(String name, boolean isForced) throws IOException {
-        LocalNode node = folder.member(name);
-        new LocalMembership(folder, processes, launcher(), out).remove(node, isForced);
+        LocalNode node = directory.requireMember(name);
+        new LocalMembership(directory, processManager, launcher(), out).remove(node, isForced);
         out.println(node + " has left the cluster, and its data is deleted");
-        warnOfTwo(members());
+        warnIfTwoNodes(fetchMemberCount());
     }
 
     /** Succeeds when nothing runs, because scripts clean up with it. */
     void down() throws IOException {
-        if (!folder.hasCluster()) {
-            err.println("leveret: there is no cluster in " + folder.path() + ", so nothing was stopped");
+        if (!directory.hasCluster()) {
+            err.println("leveret: there is no cluster in " + directory.path() + ", so nothing was stopped");
             return;
         }
-        processes.stop(Launcher.ADMIN, LocalMembership.ADMIN_STOP_SECONDS);
+        processManager.stop(Launcher.ADMIN, LocalMembership.ADMIN_STOP_SECONDS);
         // All at the same time, because the last ones would otherwise wait for a majority.
-        folder.nodes().forEach(each -> processes.find(each.name()).ifPresent(ProcessHandle::destroy));
-        for (LocalNode each : folder.nodes()) {
-            processes.stop(each.name(), LocalMembership.NODE_STOP_SECONDS);
+        directory.nodes().forEach(node -> processManager.find(node.name()).ifPresent(ProcessHandle::destroy));
+        for (LocalNode node : directory.nodes()) {
+            processManager.stop(node.name(), LocalMembership.NODE_STOP_SECONDS);
         }
     }
 
     void status() throws IOException {
-        folder.requireCluster();
-        for (String each : names()) {
+        directory.requireCluster();
+        for (String each : processNames()) {
             out.println(each
-                    + processes
+                    + processManager
                             .find(each)
                             .map(process -> " runs, process " + process.pid())
                             .orElse(" is stopped"));
@@ -147,29 +149,31 @@ final class LocalCluster {
     }
 
     void kill(String name) throws IOException {
-        processes.kill(toEnd(name));
+        processManager.kill(resolveProcessToStop(name));
     }
 
     void stop(String name) throws IOException {
-        processes.stop(toEnd(name), LocalMembership.NODE_STOP_SECONDS);
+        processManager.stop(resolveProcessToStop(name), LocalMembership.NODE_STOP_SECONDS);
     }
 
     /** Scripts end a process without asking whether it runs, so one that does not is no failure. */
-    private String toEnd(String name) throws IOException {
-        folder.requireCluster();
-        String process =
-                name.equals(Launcher.ADMIN) ? name : folder.member(name).name();
-        if (!processes.runs(process)) {
-            err.println(process + " is not running in " + folder.path());
+    private String resolveProcessToStop(String name) throws IOException {
+        directory.requireCluster();
+        String process = name.equals(Launcher.ADMIN)
+                ? name
+                : directory.requireMember(name).name();
+        if (!processManager.isRunning(process)) {
+            err.println(process + " is not running in " + directory.path());
         }
         return process;
     }
 
     void start(String name) throws IOException {
         Launcher launcher = launcher();
-        String process =
-                name.equals(Launcher.ADMIN) ? name : folder.member(name).name();
-        if (processes.runs(process)) {
+        String process = name.equals(Launcher.ADMIN)
+                ? name
+                : directory.requireMember(name).name();
+        if (processManager.isRunning(process)) {
             err.println(process + " is already running");
         }
         if (name.equals(Launcher.ADMIN)) {
@@ -177,59 +181,59 @@ final class LocalCluster {
             launcher.awaitAdmin();
             return;
         }
-        LocalNode node = folder.member(name);
+        LocalNode node = directory.requireMember(name);
         launcher.launch(node);
         // A node that starts alone is not ready until it reaches its peers. So this only waits for an early failure.
-        if (!launcher.becomes(node.name(), EARLY_FAILURE_SECONDS, () -> launcher.isReady(node))) {
-            err.println(node + " runs, but is not ready yet. Its log is " + folder.log(node.name()));
+        if (!launcher.tryAwaitReady(node.name(), EARLY_FAILURE_SECONDS, () -> launcher.isReady(node))) {
+            err.println(node + " runs, but is not ready yet. Its log is " + directory.logFile(node.name()));
         }
     }
 
     private Launcher launcher() throws IOException {
-        folder.requireCluster();
-        return launcher(given.over(settingsFile()));
+        directory.requireCluster();
+        return launcher(currentSettings.mergeWithSaved(settingsFile()));
     }
 
     private Launcher launcher(SavedEnvironment settings) throws IOException {
-        return new Launcher(folder, processes, programs, settings, folder.secret(environment));
+        return new Launcher(directory, processManager, installation, settings, directory.ensureSecretFile(environment));
     }
 
     private Path settingsFile() {
-        return folder.path().resolve("settings");
+        return directory.path().resolve("settings");
     }
 
-    private List<String> names() throws IOException {
+    private List<String> processNames() throws IOException {
         List<String> names = new ArrayList<>();
-        folder.nodes().forEach(each -> names.add(each.name()));
+        directory.nodes().forEach(node -> names.add(node.name()));
         names.add(Launcher.ADMIN);
         return names;
     }
 
-    private void describe(LocalNode node) {
+    private void printNode(LocalNode node) {
         out.println("  " + node + "   "
-                + (folder.isWitness(node) ? "witness" : "amqp://guest:guest@127.0.0.1:" + node.amqpPort()));
+                + (directory.isWitness(node) ? "witness" : "amqp://guest:guest@127.0.0.1:" + node.amqpPort()));
     }
 
     /** Asks the cluster, because a forgotten node keeps its folder. Zero if no node answers. */
-    private long members() throws IOException {
+    private long fetchMemberCount() throws IOException {
         Launcher launcher = launcher();
-        for (LocalNode each : folder.nodes()) {
-            if (launcher.isReady(each)) {
-                return membersIn(launcher.ctl(each, "cluster_status").text());
+        for (LocalNode node : directory.nodes()) {
+            if (launcher.isReady(node)) {
+                return countMembers(launcher.runCtl(node, "cluster_status").output());
             }
         }
         return 0;
     }
 
-    static long membersIn(String clusterStatus) {
+    static long countMembers(String clusterStatus) {
         return clusterStatus
                 .lines()
                 .filter(line -> line.matches("Node: \\S+, state: .*"))
                 .count();
     }
 
-    private void warnOfTwo(long members) {
-        if (members == 2) {
+    private void warnIfTwoNodes(long memberCount) {
+        if (memberCount == 2) {
             out.println("  A cluster of two stops when either node does."
                     + " 'bin/leveret add --witness' prevents that: see" + " docs/operating/clustering.md");
         }

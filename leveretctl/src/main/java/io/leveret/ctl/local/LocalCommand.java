@@ -30,7 +30,7 @@ public final class LocalCommand {
             The data directory is --data DIR, or $LEVERET_DATA, or .leveret beside bin. In a checkout, 'up' builds first.
             """;
 
-    private final List<String> words = new ArrayList<>();
+    private final List<String> positionals = new ArrayList<>();
     private OptionalInt nodes = OptionalInt.empty();
     private String data = "";
     private boolean isWitness;
@@ -40,8 +40,13 @@ public final class LocalCommand {
 
     /** @param arguments the folder above {@code bin}, and then the user's arguments */
     public static void main(String[] arguments) {
-        List<String> all = List.of(arguments);
-        System.exit(run(Path.of(all.get(0)), all.subList(1, all.size()), System.getenv(), System.out, System.err));
+        List<String> argumentList = List.of(arguments);
+        System.exit(run(
+                Path.of(argumentList.get(0)),
+                argumentList.subList(1, argumentList.size()),
+                System.getenv(),
+                System.out,
+                System.err));
     }
 
     /** @return the exit status */
@@ -50,12 +55,12 @@ public final class LocalCommand {
         try {
             LocalCommand command = new LocalCommand();
             command.data = environment.getOrDefault("LEVERET_DATA", "");
-            command.read(arguments.iterator());
-            if (command.words.stream().anyMatch(List.of("-h", "--help", "help")::contains)) {
+            command.parseArguments(arguments.iterator());
+            if (command.positionals.stream().anyMatch(List.of("-h", "--help", "help")::contains)) {
                 out.print(USAGE);
                 return 0;
             }
-            if (command.words.equals(List.of("--version")) || command.words.equals(List.of("version"))) {
+            if (command.positionals.equals(List.of("--version")) || command.positionals.equals(List.of("version"))) {
                 out.println(Objects.requireNonNullElse(
                         LocalCommand.class.getPackage().getImplementationVersion(), "unknown"));
                 return 0;
@@ -76,39 +81,39 @@ public final class LocalCommand {
         return EXIT_FAILED;
     }
 
-    private void read(Iterator<String> arguments) {
+    private void parseArguments(Iterator<String> arguments) {
         while (arguments.hasNext()) {
-            String word = arguments.next();
-            switch (word) {
+            String argument = arguments.next();
+            switch (argument) {
                 case "--nodes" ->
-                    nodes = OptionalInt.of(Integer.parseInt(value(arguments, "[1-9]", "--nodes takes 1 to 9")));
-                case "--data" -> data = value(arguments, ".+", "--data takes a directory");
+                    nodes = OptionalInt.of(Integer.parseInt(nextValue(arguments, "[1-9]", "--nodes takes 1 to 9")));
+                case "--data" -> data = nextValue(arguments, ".+", "--data takes a directory");
                 case "--witness" -> isWitness = true;
                 case "--force" -> isForced = true;
-                default -> words.add(word);
+                default -> positionals.add(argument);
             }
         }
     }
 
-    private static String value(Iterator<String> arguments, String pattern, String otherwise) {
+    private static String nextValue(Iterator<String> arguments, String pattern, String errorMessage) {
         String value = arguments.hasNext() ? arguments.next() : "";
         if (!value.matches(pattern)) {
-            throw new LocalCommandException(otherwise);
+            throw new LocalCommandException(errorMessage);
         }
         return value;
     }
 
     /** @return whether the words are a command */
     private boolean runOn(LocalCluster cluster) throws IOException {
-        switch (words.isEmpty() ? "" : words.get(0) + " NODE".repeat(words.size() - 1)) {
+        switch (positionals.isEmpty() ? "" : positionals.get(0) + " NODE".repeat(positionals.size() - 1)) {
             case "up" -> cluster.up(nodes, isWitness);
             case "add" -> cluster.add(isWitness);
             case "down" -> cluster.down();
             case "status" -> cluster.status();
-            case "kill NODE" -> cluster.kill(words.get(1));
-            case "stop NODE" -> cluster.stop(words.get(1));
-            case "start NODE" -> cluster.start(words.get(1));
-            case "remove NODE" -> cluster.remove(words.get(1), isForced);
+            case "kill NODE" -> cluster.kill(positionals.get(1));
+            case "stop NODE" -> cluster.stop(positionals.get(1));
+            case "start NODE" -> cluster.start(positionals.get(1));
+            case "remove NODE" -> cluster.remove(positionals.get(1), isForced);
             default -> {
                 return false;
             }

@@ -2,7 +2,7 @@ package io.leveret.ctl.local;
 
 /** A command of {@code bin/leveret} has failed. The message is for its user. */
 final class LocalCommandException extends RuntimeException {
-    LocalCommandException(String text) {
-        super(text, null, false, false);
+    LocalCommandException(String message) {
+        super(message, null, false, false);
     }
 }

@@ -13,11 +13,11 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
     static final int ADMIN_STOP_SECONDS = 20;
 
     LocalNode add(boolean isWitness) throws IOException {
-        readyAmong(folder.nodes().stream());
+        requireReadyNode(folder.nodes().stream());
         LocalNode node = folder.add(isWitness);
         launcher.launch(node);
         launcher.await(node);
-        followWithAdmin();
+        restartAdminIfNeeded();
         return node;
     }
 
@@ -27,49 +27,50 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
             throw new LocalCommandException(
                     node + " is the last node with queues. Use 'bin/leveret down', and delete " + folder.path());
         }
-        LocalNode other = readyAmong(folder.nodes().stream().filter(each -> !each.equals(node)));
-        if (processes.runs(node.name())) {
+        LocalNode readyNode = requireReadyNode(folder.nodes().stream().filter(each -> !each.equals(node)));
+        if (processes.isRunning(node.name())) {
             leave(node, isForced);
         } else {
-            Launcher.CommandResult said = launcher.ctl(other, words(isForced, "forget_cluster_node", node.fullName()));
-            if (said.status() == 0) {
-                out.print(said.text());
-            } else if (!said.text().contains("not_a_cluster_node")) {
+            Launcher.CommandResult result =
+                    launcher.runCtl(readyNode, withForceFlag(isForced, "forget_cluster_node", node.fullName()));
+            if (result.status() == 0) {
+                out.print(result.output());
+            } else if (!result.output().contains("not_a_cluster_node")) {
                 // That error is none: an earlier attempt was interrupted after the node had left.
-                throw new LocalCommandException(said.text().strip());
+                throw new LocalCommandException(result.output().strip());
             }
         }
         folder.markRemoved(node);
-        keepMessages(node, folder.brokers().get(0));
-        ClusterDirectory.deleteTree(folder.of(node.name()));
-        followWithAdmin();
+        preserveSetAsideMessages(node, folder.brokers().get(0));
+        ClusterDirectory.deleteTree(folder.processDirectory(node.name()));
+        restartAdminIfNeeded();
     }
 
     private void leave(LocalNode node, boolean isForced) throws IOException {
         // The stop ends transient messages, so the mirrors must have them before.
         if (launcher.isReady(node) || launcher.isDrained(node)) {
-            step(node, "revive", "drain", "--sync");
+            runStep(node, "revive", "drain", "--sync");
         }
-        step(node, "start_app", "stop_app");
-        step(node, "start_app", words(isForced, "reset"));
+        runStep(node, "start_app", "stop_app");
+        runStep(node, "start_app", withForceFlag(isForced, "reset"));
         processes.stop(node.name(), NODE_STOP_SECONDS);
     }
 
-    private void step(LocalNode node, String undo, String... words) throws IOException {
-        Launcher.CommandResult said = launcher.ctl(node, words);
-        if (said.status() != 0) {
+    private void runStep(LocalNode node, String undoCommand, String... arguments) throws IOException {
+        Launcher.CommandResult result = launcher.runCtl(node, arguments);
+        if (result.status() != 0) {
             throw new LocalCommandException(node + " stays in the cluster. "
-                    + (said.text() + launcher.ctl(node, undo).text()).strip());
+                    + (result.output() + launcher.runCtl(node, undoCommand).output()).strip());
         }
-        out.print(said.text());
+        out.print(result.output());
     }
 
-    private static String[] words(boolean isForced, String... words) {
-        return Stream.concat(Stream.of(words), Stream.of("--force").filter(each -> isForced))
+    private static String[] withForceFlag(boolean isForced, String... arguments) {
+        return Stream.concat(Stream.of(arguments), Stream.of("--force").filter(each -> isForced))
                 .toArray(String[]::new);
     }
 
-    private LocalNode readyAmong(Stream<LocalNode> nodes) {
+    private LocalNode requireReadyNode(Stream<LocalNode> nodes) {
         return nodes.filter(launcher::isReady)
                 .findFirst()
                 .orElseThrow(
@@ -77,39 +78,40 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
     }
 
     /** The folder of a removed node is deleted, but not the messages that it has set aside. */
-    private void keepMessages(LocalNode node, LocalNode restorer) throws IOException {
-        List<Path> entries = ClusterDirectory.entries(setAside(node));
-        if (entries.stream().noneMatch(each -> Files.exists(each.resolve("messages")))) {
+    private void preserveSetAsideMessages(LocalNode node, LocalNode targetNode) throws IOException {
+        List<Path> entries = ClusterDirectory.entries(setAsideDirectory(node));
+        if (entries.stream().noneMatch(path -> Files.exists(path.resolve("messages")))) {
             return;
         }
-        Path kept = Files.createTempDirectory(folder.removed(), "set-aside-" + node.number() + "-");
-        for (Path each : entries) {
-            Files.move(each, kept.resolve(each.getFileName()));
+        Path savedDirectory = Files.createTempDirectory(folder.removedDirectory(), "set-aside-" + node.number() + "-");
+        for (Path path : entries) {
+            Files.move(path, savedDirectory.resolve(path.getFileName()));
         }
-        String target = quoted(setAside(restorer));
-        out.println("The messages that " + node + " has set aside are in " + kept + ". To restore them:");
-        out.println("  mkdir -p " + target + " && mv " + quoted(kept) + "/* " + target);
-        out.println("  bin/leveretctl -n " + restorer + " list_set_aside");
-        out.println("  bin/leveretctl -n " + restorer
+        String target = shellQuote(setAsideDirectory(targetNode));
+        out.println("The messages that " + node + " has set aside are in " + savedDirectory + ". To restore them:");
+        out.println("  mkdir -p " + target + " && mv " + shellQuote(savedDirectory) + "/* " + target);
+        out.println("  bin/leveretctl -n " + targetNode + " list_set_aside");
+        out.println("  bin/leveretctl -n " + targetNode
                 + " restore_set_aside --all     # or only some ids: a mirrored queue may still have its messages");
     }
 
-    private Path setAside(LocalNode node) {
-        return folder.of(node.name()).resolve("data/set-aside");
+    private Path setAsideDirectory(LocalNode node) {
+        return folder.processDirectory(node.name()).resolve("data/set-aside");
     }
 
-    private static String quoted(Path path) {
+    private static String shellQuote(Path path) {
         return "'" + path.toString().replace("'", "'\\''") + "'";
     }
 
     /** The admin learns the nodes at its start. It starts again only if a majority could run without any node that it knows. */
-    private void followWithAdmin() throws IOException {
-        List<String> given =
-                Files.exists(launcher.knownToAdmin()) ? Files.readAllLines(launcher.knownToAdmin()) : List.of();
-        long known = folder.brokers().stream()
-                .filter(each -> given.contains(Integer.toString(each.number())))
+    private void restartAdminIfNeeded() throws IOException {
+        List<String> adminNodes =
+                Files.exists(launcher.adminNodesFile()) ? Files.readAllLines(launcher.adminNodesFile()) : List.of();
+        long knownCount = folder.brokers().stream()
+                .filter(node -> adminNodes.contains(Integer.toString(node.number())))
                 .count();
-        if (processes.runs(Launcher.ADMIN) && 2 * known < folder.nodes().size()) {
+        if (processes.isRunning(Launcher.ADMIN)
+                && 2 * knownCount < folder.nodes().size()) {
             processes.stop(Launcher.ADMIN, ADMIN_STOP_SECONDS);
             launcher.launchAdmin();
             launcher.awaitAdmin();

@@ -3,10 +3,10 @@ package io.leveret.ctl.local;
 /** A node of the local cluster. Its name and its ports follow from its number. Pure. */
 record LocalNode(int number) {
     /** The ports of a tenth node would be those of others. */
-    static final int NUMBER_MAX = 9;
+    static final int MAX_NUMBER = 9;
 
     /** @param name such as {@code rabbit2} or {@code rabbit2@localhost} */
-    static LocalNode named(String name) {
+    static LocalNode fromName(String name) {
         String number = name.replaceFirst("@.*", "").replaceFirst("^rabbit", "");
         if (!number.matches("[1-9][0-9]{0,8}")) {
             throw new LocalCommandException("there is no node '" + name + "'. Nodes are rabbit1, rabbit2, …");
@@ -31,7 +31,7 @@ record LocalNode(int number) {
     }
 
     /** Its entry in {@code LEVERET_INITIAL_MEMBERS}. */
-    String member() {
+    String memberEntry() {
         return fullName() + "=127.0.0.1:" + (25671 + number) + ":" + (5700 + number) + ":" + (25680 + number) + ":"
                 + controlPort();
     }

@@ -14,38 +14,39 @@ import java.util.regex.Pattern;
 
 /** The processes of the local cluster, which outlive this one. Each has its id in a file of its folder. One thread. */
 final class ProcessManager {
-    private static final int KILL_SECONDS = 10;
+    private static final int KILL_TIMEOUT_SECONDS = 10;
 
     /** Without setsid, as on macOS, the process stays in the group of the terminal, and must ignore its signals. */
-    private static final String DETACH =
+    private static final String DETACH_SCRIPT =
             "trap '' HUP; command -v setsid >/dev/null && exec setsid \"$0\"; trap '' INT; exec \"$0\"";
 
     /** A process that starts or ends shows only its program, or nothing. */
-    private static final Pattern OURS = Pattern.compile("node-service|admin-ui|/run-node|/run-admin|/java$|^$");
+    private static final Pattern LEVERET_COMMAND_LINE =
+            Pattern.compile("node-service|admin-ui|/run-node|/run-admin|/java$|^$");
 
-    private final ClusterDirectory folder;
+    private final ClusterDirectory directory;
     private final Map<String, ProcessHandle> launched = new HashMap<>();
 
-    ProcessManager(ClusterDirectory folder) {
-        this.folder = folder;
+    ProcessManager(ClusterDirectory directory) {
+        this.directory = directory;
     }
 
-    void launch(String name, Path script, SavedEnvironment settings, Map<String, String> own) throws IOException {
-        Files.createDirectories(folder.of(name));
-        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", DETACH, script.toString())
+    void launch(String name, Path script, SavedEnvironment settings, Map<String, String> variables) throws IOException {
+        Files.createDirectories(directory.processDirectory(name));
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", DETACH_SCRIPT, script.toString())
                 .directory(settings.directory().toFile())
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
                 .redirectOutput(
-                        ProcessBuilder.Redirect.appendTo(folder.log(name).toFile()));
+                        ProcessBuilder.Redirect.appendTo(directory.logFile(name).toFile()));
         builder.environment().putAll(settings.variables());
-        builder.environment().putAll(own);
+        builder.environment().putAll(variables);
         ProcessHandle process = builder.start().toHandle();
         launched.put(name, process);
         Files.writeString(pidFile(name), process.pid() + "\n");
     }
 
-    boolean runs(String name) {
+    boolean isRunning(String name) {
         return find(name).isPresent();
     }
 
@@ -54,16 +55,16 @@ final class ProcessManager {
             return Optional.of(launched.get(name)).filter(ProcessHandle::isAlive);
         }
         try {
-            String id = Files.exists(pidFile(name))
+            String pid = Files.exists(pidFile(name))
                     ? Files.readString(pidFile(name)).strip()
                     : "";
             // After a reboot the id may be that of another program.
-            return id.matches("\\d{1,18}")
-                    ? ProcessHandle.of(Long.parseLong(id))
-                            .filter(each -> OURS.matcher(
-                                            each.info().commandLine().orElse(""))
+            return pid.matches("\\d{1,18}")
+                    ? ProcessHandle.of(Long.parseLong(pid))
+                            .filter(each -> LEVERET_COMMAND_LINE
+                                    .matcher(each.info().commandLine().orElse(""))
                                     .find())
-                            .filter(ProcessManager::isLiving)
+                            .filter(ProcessManager::isAliveAndNotZombie)
                     : Optional.empty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -71,20 +72,20 @@ final class ProcessManager {
     }
 
     /** In a container whose first process reaps no children, one that has ended stays as a zombie. */
-    private static boolean isLiving(ProcessHandle process) {
+    private static boolean isAliveAndNotZombie(ProcessHandle process) {
         try {
             Path status = Path.of("/proc/" + process.pid() + "/status");
             return !Files.readString(status, StandardCharsets.ISO_8859_1).contains("State:\tZ");
-        } catch (IOException noSuchFile) {
+        } catch (IOException e) {
             return process.isAlive();
         }
     }
 
     /** Asks a process to stop, and kills it after this time. */
-    void stop(String name, int seconds) throws IOException {
+    void stop(String name, int timeoutSeconds) throws IOException {
         find(name).ifPresent(process -> {
             process.destroy();
-            Await.until(seconds, () -> !isLiving(process));
+            Await.until(timeoutSeconds, () -> !isAliveAndNotZombie(process));
         });
         kill(name);
     }
@@ -92,7 +93,7 @@ final class ProcessManager {
     void kill(String name) throws IOException {
         find(name).ifPresent(process -> {
             process.destroyForcibly();
-            if (!Await.until(KILL_SECONDS, () -> !isLiving(process))) {
+            if (!Await.until(KILL_TIMEOUT_SECONDS, () -> !isAliveAndNotZombie(process))) {
                 throw new LocalCommandException(name + " (process " + process.pid()
                         + ") did not exit after SIGKILL. Check whether it belongs to another user");
             }
@@ -101,6 +102,6 @@ final class ProcessManager {
     }
 
     private Path pidFile(String name) {
-        return folder.of(name).resolve("node.pid");
+        return directory.processDirectory(name).resolve("node.pid");
     }
 }

@@ -16,19 +16,22 @@ import java.util.Set;
  * @param directory the working directory, in which relative paths of the settings begin
  */
 record SavedEnvironment(Map<String, String> variables, Path directory) {
-    private static final String DIRECTORY = "directory";
+    private static final String DIRECTORY_KEY = "directory";
 
     /** The data directory has these itself. */
-    private static final Set<String> NOT_KEPT = Set.of("LEVERET_DATA", "LEVERET_SECRET", "LEVERET_SECRET_FILE");
+    private static final Set<String> EXCLUDED_VARIABLES =
+            Set.of("LEVERET_DATA", "LEVERET_SECRET", "LEVERET_SECRET_FILE");
 
     static SavedEnvironment of(Map<String, String> environment, Path directory) {
         Map<String, String> variables = new HashMap<>(environment);
-        variables.keySet().removeIf(name -> !name.matches("(LEVERET|RABBITMQ)_.*") || NOT_KEPT.contains(name));
+        variables
+                .keySet()
+                .removeIf(name -> !name.matches("(LEVERET|RABBITMQ)_.*") || EXCLUDED_VARIABLES.contains(name));
         return new SavedEnvironment(variables, directory);
     }
 
     /** These settings on top of the stored ones. A directory of an earlier release has none. */
-    SavedEnvironment over(Path file) throws IOException {
+    SavedEnvironment mergeWithSaved(Path file) throws IOException {
         if (!Files.exists(file)) {
             return this;
         }
@@ -36,18 +39,18 @@ record SavedEnvironment(Map<String, String> variables, Path directory) {
         try (Reader in = Files.newBufferedReader(file)) {
             stored.load(in);
         }
-        Map<String, String> all = new HashMap<>();
-        stored.stringPropertyNames().forEach(name -> all.put(name, stored.getProperty(name)));
-        all.remove(DIRECTORY);
-        all.putAll(variables);
-        Path earlier = Path.of(stored.getProperty(DIRECTORY, directory.toString()));
-        return new SavedEnvironment(all, Files.isDirectory(earlier) ? earlier : directory);
+        Map<String, String> merged = new HashMap<>();
+        stored.stringPropertyNames().forEach(name -> merged.put(name, stored.getProperty(name)));
+        merged.remove(DIRECTORY_KEY);
+        merged.putAll(variables);
+        Path savedDirectory = Path.of(stored.getProperty(DIRECTORY_KEY, directory.toString()));
+        return new SavedEnvironment(merged, Files.isDirectory(savedDirectory) ? savedDirectory : directory);
     }
 
     void store(Path file) throws IOException {
         Properties stored = new Properties();
         stored.putAll(variables);
-        stored.put(DIRECTORY, directory.toString());
+        stored.put(DIRECTORY_KEY, directory.toString());
         try (Writer out = Files.newBufferedWriter(file)) {
             stored.store(out, "The settings of the last 'bin/leveret up'");
         }

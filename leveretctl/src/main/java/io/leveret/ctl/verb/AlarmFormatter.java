@@ -8,42 +8,42 @@ import tools.jackson.databind.node.ArrayNode;
 
 /** Formats the alarms of running nodes as text and as JSON. */
 final class AlarmFormatter {
-    private static final String HANG = "disk response";
+    private static final String HANGING_DISK_RESOURCE = "disk response";
 
     private record Alarm(String node, String resource) {
-        String sentence() {
+        String describe() {
             return switch (resource) {
                 case "memory" -> "Memory alarm on node " + node;
-                case HANG -> "The disk is not responding on node " + node;
+                case HANGING_DISK_RESOURCE -> "The disk is not responding on node " + node;
                 default -> "Free disk space alarm on node " + node;
             };
         }
     }
 
     /** Reads an alarm from the answer of a health check: {@code {"node":…,"resource":…}}. */
-    static String sentence(JsonNode alarm) {
-        return new Alarm(alarm.path("node").asString(""), alarm.path("resource").asString("")).sentence();
+    static String describe(JsonNode alarm) {
+        return new Alarm(alarm.path("node").asString(""), alarm.path("resource").asString("")).describe();
     }
 
     private AlarmFormatter() {}
 
     /** A line for each alarm, or {@code (none)}. */
     static String text(JsonNode nodes) {
-        List<String> lines = of(nodes).stream().map(Alarm::sentence).toList();
+        List<String> lines = collectAlarms(nodes).stream().map(Alarm::describe).toList();
         return lines.isEmpty() ? "(none)" : String.join("\n", lines);
     }
 
     static ArrayNode json(JsonNode nodes) {
-        ArrayNode array = ValueFormatter.NODES.arrayNode();
-        of(nodes)
-                .forEach(alarm -> array.add(ValueFormatter.NODES
+        ArrayNode array = ValueFormatter.NODE_FACTORY.arrayNode();
+        collectAlarms(nodes)
+                .forEach(alarm -> array.add(ValueFormatter.NODE_FACTORY
                         .objectNode()
                         .put("node", alarm.node())
                         .put("resource", alarm.resource())));
         return array;
     }
 
-    private static List<Alarm> of(JsonNode nodes) {
+    private static List<Alarm> collectAlarms(JsonNode nodes) {
         List<Alarm> alarms = new ArrayList<>();
         for (JsonNode node : nodes) {
             String name = node.path("name").asString("");
@@ -54,7 +54,7 @@ final class AlarmFormatter {
                 alarms.add(new Alarm(name, "disk"));
             }
             if (node.path("disk_hangs").asBoolean(false)) {
-                alarms.add(new Alarm(name, HANG));
+                alarms.add(new Alarm(name, HANGING_DISK_RESOURCE));
             }
         }
         return alarms;

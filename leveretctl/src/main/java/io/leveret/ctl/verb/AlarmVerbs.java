@@ -24,61 +24,62 @@ final class AlarmVerbs {
                         "check_alarms",
                         Group.MONITORING,
                         "Health check that exits with a non-zero code if any alarm is in effect anywhere in the cluster",
-                        call -> checkAlarms(call, true)),
+                        invocation -> checkAlarms(invocation, true)),
                 Verb.of(
                         "check_local_alarms",
                         Group.MONITORING,
                         "Health check that exits with a non-zero code if an alarm is in effect on the node",
-                        call -> checkAlarms(call, false)));
+                        invocation -> checkAlarms(invocation, false)));
     }
 
-    private static void alarms(Invocation call) {
-        JsonNode alarms = HealthVerbs.check(call, "alarms").body().path("alarms");
-        call.say("Asking node " + call.node() + " to report any known resource alarms ...");
-        if (call.isJson()) {
-            ObjectNode object = alarms.isEmpty() ? HealthVerbs.result(call) : findings(call, alarms);
-            object.set("alarms", alarms.isArray() ? alarms : ValueFormatter.NODES.arrayNode());
-            call.print(object);
+    private static void alarms(Invocation invocation) {
+        JsonNode alarms = HealthVerbs.runCheck(invocation, "alarms").body().path("alarms");
+        invocation.printInfo("Asking node " + invocation.node() + " to report any known resource alarms ...");
+        if (invocation.isJson()) {
+            ObjectNode object = alarms.isEmpty() ? HealthVerbs.okResult(invocation) : findings(invocation, alarms);
+            object.set("alarms", alarms.isArray() ? alarms : ValueFormatter.NODE_FACTORY.arrayNode());
+            invocation.print(object);
         } else if (alarms.isEmpty()) {
-            call.print(noAlarms(call, true));
+            invocation.print(noAlarmsMessage(invocation, true));
         } else {
-            sentences(alarms).forEach(call::print);
+            describeAll(alarms).forEach(invocation::print);
         }
     }
 
-    private static void checkAlarms(Invocation call, boolean isEverywhere) {
-        JsonNode alarms = HealthVerbs.check(call, isEverywhere ? "alarms" : "local-alarms")
+    private static void checkAlarms(Invocation invocation, boolean isClusterWide) {
+        JsonNode alarms = HealthVerbs.runCheck(invocation, isClusterWide ? "alarms" : "local-alarms")
                 .body()
                 .path("alarms");
-        call.say("Asking node " + call.node() + " to report any local resource alarms ...");
+        invocation.printInfo("Asking node " + invocation.node() + " to report any local resource alarms ...");
         if (!alarms.isEmpty()) {
-            String text = String.join("\n", sentences(alarms));
-            throw call.failedCheck(isEverywhere ? text : "Error:\n" + text, findings(call, alarms));
+            String text = String.join("\n", describeAll(alarms));
+            throw invocation.checkFailure(isClusterWide ? text : "Error:\n" + text, findings(invocation, alarms));
         }
-        call.tell(noAlarms(call, isEverywhere), HealthVerbs.result(call));
+        invocation.printResult(noAlarmsMessage(invocation, isClusterWide), HealthVerbs.okResult(invocation));
     }
 
     /** {@code global} has the alarms of other nodes. */
-    private static ObjectNode findings(Invocation call, JsonNode alarms) {
-        ObjectNode findings = HealthVerbs.result(call).put("message", "Node " + call.node() + " reported alarms");
+    private static ObjectNode findings(Invocation invocation, JsonNode alarms) {
+        ObjectNode findings =
+                HealthVerbs.okResult(invocation).put("message", "Node " + invocation.node() + " reported alarms");
         ArrayNode local = findings.putArray("local");
         ArrayNode global = findings.putArray("global");
-        alarms.forEach(each -> (each.path("node").asString("").equals(call.node()) ? local : global)
-                .add(AlarmFormatter.sentence(each)));
+        alarms.forEach(element -> (element.path("node").asString("").equals(invocation.node()) ? local : global)
+                .add(AlarmFormatter.describe(element)));
         return findings;
     }
 
     /** A line for each alarm in the cluster. */
-    static List<String> inEffect(Invocation call) {
-        return sentences(HealthVerbs.check(call, "alarms").body().path("alarms"));
+    static List<String> activeAlarms(Invocation invocation) {
+        return describeAll(HealthVerbs.runCheck(invocation, "alarms").body().path("alarms"));
     }
 
-    private static List<String> sentences(JsonNode alarms) {
-        return alarms.values().stream().map(AlarmFormatter::sentence).sorted().toList();
+    private static List<String> describeAll(JsonNode alarms) {
+        return alarms.values().stream().map(AlarmFormatter::describe).sorted().toList();
     }
 
-    private static String noAlarms(Invocation call, boolean isEverywhere) {
-        return "Node " + call.node() + " reported no "
-                + (isEverywhere ? "alarms, local or clusterwide" : "local alarms");
+    private static String noAlarmsMessage(Invocation invocation, boolean isClusterWide) {
+        return "Node " + invocation.node() + " reported no "
+                + (isClusterWide ? "alarms, local or clusterwide" : "local alarms");
     }
 }

@@ -37,11 +37,11 @@ final class AuthBackendVerbs {
                                 AuthBackendVerbs::explain)
                         .withArguments("[<username>]", 0, 1)
                         .withOptions(
-                                Option.value("--vhost", "<vhost>", "Checks only this virtual host")
-                                        .or("-p"),
-                                Option.value("--queue", "<queue>", "Also checks the permissions on this queue"),
-                                Option.value("--exchange", "<exchange>", "Also checks those on this exchange"),
-                                Option.value("--routing-key", "<key>", "Also checks this topic at the exchange")),
+                                Option.withValue("--vhost", "<vhost>", "Checks only this virtual host")
+                                        .withAlias("-p"),
+                                Option.withValue("--queue", "<queue>", "Also checks the permissions on this queue"),
+                                Option.withValue("--exchange", "<exchange>", "Also checks those on this exchange"),
+                                Option.withValue("--routing-key", "<key>", "Also checks this topic at the exchange")),
                 Verb.of(
                                 "check_auth_backends",
                                 Group.MONITORING,
@@ -50,38 +50,38 @@ final class AuthBackendVerbs {
                         .withOptions(Option.flag("--all-nodes", "Checks every running node")));
     }
 
-    private static void explain(Invocation call) {
-        String path = "/explain-login" + query(call);
+    private static void explain(Invocation invocation) {
+        String path = "/explain-login" + buildQuery(invocation);
         // Nobody should type a password for a node that is down.
-        call.client().get("/node");
-        String user = call.arguments().isEmpty() ? "" : call.argument(0);
-        ObjectNode credentials = UserVerbs.credentials(user, SecretInput.read(call.err()));
-        JsonNode explanation = ControlClient.accepted(call.client().ask("POST", path, credentials))
+        invocation.client().get("/node");
+        String user = invocation.arguments().isEmpty() ? "" : invocation.argument(0);
+        ObjectNode credentials = UserVerbs.credentials(user, SecretInput.read(invocation.err()));
+        JsonNode explanation = ControlClient.requireOk(invocation.client().request("POST", path, credentials))
                 .body();
-        if (call.isJson()) {
-            call.print(explanation);
+        if (invocation.isJson()) {
+            invocation.print(explanation);
         } else {
-            call.say("Explaining a login on node " + call.node() + " ...");
-            print(call, explanation);
+            invocation.printInfo("Explaining a login on node " + invocation.node() + " ...");
+            print(invocation, explanation);
         }
         boolean isAccepted = explanation.hasNonNull("user");
         if (hasOutage(isAccepted ? explanation.path("user").path("access") : explanation.path("steps"))) {
             throw CtlException.error(CtlException.UNAVAILABLE, "An authentication backend is unavailable");
         } else if (!isAccepted) {
-            throw CtlException.error(CtlException.DATA, "The login is refused");
+            throw CtlException.error(CtlException.DATA_ERROR, "The login is refused");
         }
     }
 
-    private static String query(Invocation call) {
-        if (call.has(ROUTING_KEY) && !call.has(EXCHANGE)) {
+    private static String buildQuery(Invocation invocation) {
+        if (invocation.has(ROUTING_KEY) && !invocation.has(EXCHANGE)) {
             throw UsageException.badArgument("--routing-key needs --exchange");
         }
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
-        if (call.has("vhost") || call.has(QUEUE) || call.has(EXCHANGE)) {
-            query.add("vhost=" + PercentEncoding.encode(call.vhost()));
+        if (invocation.has("vhost") || invocation.has(QUEUE) || invocation.has(EXCHANGE)) {
+            query.add("vhost=" + PercentEncoding.encode(invocation.vhost()));
         }
         for (String name : List.of(QUEUE, EXCHANGE, ROUTING_KEY)) {
-            String value = call.option(name);
+            String value = invocation.option(name);
             if (value != null) {
                 query.add(name + "=" + PercentEncoding.encode(value));
             }
@@ -89,62 +89,66 @@ final class AuthBackendVerbs {
         return query.toString();
     }
 
-    private static boolean hasOutage(JsonNode answers) {
-        return answers.values().stream().anyMatch(each -> text(each, OUTCOME).equals("unavailable"));
+    private static boolean hasOutage(JsonNode results) {
+        return results.values().stream()
+                .anyMatch(element -> text(element, OUTCOME).equals("unavailable"));
     }
 
-    private static void print(Invocation call, JsonNode explanation) {
+    private static void print(Invocation invocation, JsonNode explanation) {
         for (JsonNode step : explanation.path("steps")) {
-            printOutcome(call, text(step, "backend") + " (" + text(step, "role") + ")", step);
+            printOutcome(invocation, text(step, "backend") + " (" + text(step, "role") + ")", step);
         }
         JsonNode user = explanation.path("user");
         if (!user.isObject()) {
             return;
         }
-        String tags =
-                user.path("tags").values().stream().map(ValueFormatter::plain).collect(Collectors.joining(", "));
+        String tags = user.path("tags").values().stream()
+                .map(ValueFormatter::toPlainText)
+                .collect(Collectors.joining(", "));
         JsonNode expiry = user.path("expires_at");
-        call.print("");
-        call.print("User: " + text(user, "name"));
-        call.print("Backend: " + text(user, "backend"));
-        call.print("Tags: " + (tags.isEmpty() ? "(none)" : tags));
-        call.print("Expires: "
+        invocation.print("");
+        invocation.print("User: " + text(user, "name"));
+        invocation.print("Backend: " + text(user, "backend"));
+        invocation.print("Tags: " + (tags.isEmpty() ? "(none)" : tags));
+        invocation.print("Expires: "
                 + (expiry.isNumber()
                         ? Instant.ofEpochMilli(expiry.asLong()).truncatedTo(ChronoUnit.SECONDS)
                         : "never"));
-        call.print("");
-        user.path("access").forEach(each -> printOutcome(call, text(each, "subject"), each));
+        invocation.print("");
+        user.path("access").forEach(element -> printOutcome(invocation, text(element, "subject"), element));
     }
 
-    private static void printOutcome(Invocation call, String subject, JsonNode answer) {
-        printLine(call, subject + ": " + text(answer, OUTCOME));
-        answer.path("notes").forEach(note -> printLine(call, "  " + note.asString("")));
+    private static void printOutcome(Invocation invocation, String subject, JsonNode result) {
+        printLine(invocation, subject + ": " + text(result, OUTCOME));
+        result.path("notes").forEach(note -> printLine(invocation, "  " + note.asString("")));
     }
 
     /** A line break in a group or a scope must not look like a line of the explanation. */
-    private static void printLine(Invocation call, String line) {
-        call.client().names().add(line);
-        call.print(line);
+    private static void printLine(Invocation invocation, String line) {
+        invocation.client().namesToEscape().add(line);
+        invocation.print(line);
     }
 
-    private static void check(Invocation call) {
-        boolean isAll = call.has("all-nodes");
-        JsonNode backends = call.client().get(isAll ? "/auth-backends" : "/node/auth-backends");
-        call.say("Checking the authentication backends of " + (isAll ? "all nodes" : "node " + call.node()) + " ...");
-        String lines = backends.values().stream().map(AuthBackendVerbs::state).collect(Collectors.joining("\n"));
-        ObjectNode findings = HealthVerbs.result(call).set("backends", backends);
-        if (backends.values().stream().anyMatch(each -> each.hasNonNull("fault"))) {
-            throw call.failedCheck("Error:\n" + lines, findings);
+    private static void check(Invocation invocation) {
+        boolean allNodes = invocation.has("all-nodes");
+        JsonNode backends = invocation.client().get(allNodes ? "/auth-backends" : "/node/auth-backends");
+        invocation.printInfo("Checking the authentication backends of "
+                + (allNodes ? "all nodes" : "node " + invocation.node()) + " ...");
+        String lines =
+                backends.values().stream().map(AuthBackendVerbs::formatState).collect(Collectors.joining("\n"));
+        ObjectNode findings = HealthVerbs.okResult(invocation).set("backends", backends);
+        if (backends.values().stream().anyMatch(element -> element.hasNonNull("fault"))) {
+            throw invocation.checkFailure("Error:\n" + lines, findings);
         }
-        call.tell(lines.isEmpty() ? "No external authentication backend is configured" : lines, findings);
+        invocation.printResult(lines.isEmpty() ? "No external authentication backend is configured" : lines, findings);
     }
 
-    private static String state(JsonNode backend) {
+    private static String formatState(JsonNode backend) {
         return (backend.hasNonNull("backend") ? text(backend, "backend") + " on " : "") + text(backend, "node") + ": "
                 + (backend.hasNonNull("fault") ? text(backend, "fault") : "ok");
     }
 
-    private static String text(JsonNode object, String member) {
-        return object.path(member).asString("");
+    private static String text(JsonNode object, String field) {
+        return object.path(field).asString("");
     }
 }

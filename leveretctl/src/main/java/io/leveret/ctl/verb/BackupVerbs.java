@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that copy a running cluster to a folder, and a folder into a new cluster. */
 final class BackupVerbs {
-    private static final String BACKUP_AGAIN =
+    private static final String RETRY_ADVICE =
             "The backup is incomplete. Run it again into an empty directory; --queue-pattern can leave the queue out.";
 
     private BackupVerbs() {}
@@ -37,14 +37,14 @@ final class BackupVerbs {
                                 "backup",
                                 Group.BACKUP,
                                 "Backs up the definitions and messages of the running cluster to a new directory",
-                                call -> run(call, BackupVerbs::backup))
+                                invocation -> run(invocation, BackupVerbs::backup))
                         .withArguments("<folder>")
                         .withOptions(
-                                Option.value(
+                                Option.withValue(
                                         "--vhost-pattern",
                                         "<pattern>",
                                         "Saves messages only of the virtual hosts that match this regular expression"),
-                                Option.value(
+                                Option.withValue(
                                         "--queue-pattern",
                                         "<pattern>",
                                         "Saves messages only of the queues that match this regular expression"),
@@ -53,7 +53,7 @@ final class BackupVerbs {
                                 "restore",
                                 Group.BACKUP,
                                 "Restores a backup into a new cluster",
-                                call -> run(call, BackupVerbs::restore))
+                                invocation -> run(invocation, BackupVerbs::restore))
                         .withArguments("<folder>")
                         .withOptions(Option.flag(
                                 "--verify-only", "Verifies the checksums of the backup, and restores nothing")));
@@ -62,78 +62,87 @@ final class BackupVerbs {
     /** A command that uses the files of a backup. */
     @FunctionalInterface
     private interface BackupAction {
-        void run(Invocation call, BackupDirectory folder) throws IOException;
+        void run(Invocation invocation, BackupDirectory directory) throws IOException;
     }
 
-    private static void run(Invocation call, BackupAction work) {
+    private static void run(Invocation invocation, BackupAction action) {
         try {
-            work.run(call, new BackupDirectory(Path.of(call.argument(0))));
+            action.run(invocation, new BackupDirectory(Path.of(invocation.argument(0))));
         } catch (IOException e) {
             throw CtlException.error(
-                    CtlException.SOFTWARE, "Cannot use the directory " + call.argument(0) + ": " + Causes.describe(e));
+                    CtlException.SOFTWARE,
+                    "Cannot use the directory " + invocation.argument(0) + ": " + Causes.describe(e));
         }
     }
 
-    private static void backup(Invocation call, BackupDirectory folder) throws IOException {
-        Predicate<String> vhosts = pattern(call, "vhost-pattern");
-        Predicate<String> names = pattern(call, "queue-pattern");
-        JsonNode definitions = call.client().get("/definitions");
-        folder.create();
-        folder.write(BackupDirectory.DEFINITIONS, List.of(definitions).iterator());
+    private static void backup(Invocation invocation, BackupDirectory directory) throws IOException {
+        Predicate<String> vhostFilter = pattern(invocation, "vhost-pattern");
+        Predicate<String> queueFilter = pattern(invocation, "queue-pattern");
+        JsonNode definitions = invocation.client().get("/definitions");
+        directory.create();
+        directory.write(BackupDirectory.DEFINITIONS, List.of(definitions).iterator());
         Map<String, JsonNode> cluster = Map.of(
-                "nodes", call.client().get("/nodes"), "queues", call.client().get("/queues"));
-        folder.write("cluster.json", List.of(cluster).iterator());
-        List<SavedQueue> saved = new ArrayList<>();
+                "nodes",
+                invocation.client().get("/nodes"),
+                "queues",
+                invocation.client().get("/queues"));
+        directory.write("cluster.json", List.of(cluster).iterator());
+        List<SavedQueue> savedQueues = new ArrayList<>();
         // A delayed message that becomes due moves on to another queue. So these queues are read first: it is in one of
         // the two readings. They are restored last, so that it arrives behind the saved messages.
         List<JsonNode> delayQueues = delayQueues(definitions);
-        int delayed = 0;
+        int delayQueueCount = 0;
         for (JsonNode queue : Stream.concat(delayQueues.stream(), definitions.path("queues").values().stream())
                 .toList()) {
             String vhost = queue.path("vhost").asString("");
             String name = queue.path("name").asString("");
-            MessagePageIterator pages = new MessagePageIterator(call, vhost, name, BACKUP_AGAIN);
-            if (!call.has("no-messages") && vhosts.test(vhost) && names.test(name) && pages.hasNext()) {
-                String file = "queue-" + (saved.size() + 1) + ".jsonl";
-                folder.write(file, pages);
-                if (pages.isGone()) {
-                    folder.remove(file);
-                    call.say("Left out the messages of " + pages + ", which was deleted meanwhile");
+            MessagePageIterator pages = new MessagePageIterator(invocation, vhost, name, RETRY_ADVICE);
+            if (!invocation.has("no-messages")
+                    && vhostFilter.test(vhost)
+                    && queueFilter.test(name)
+                    && pages.hasNext()) {
+                String file = "queue-" + (savedQueues.size() + 1) + ".jsonl";
+                directory.write(file, pages);
+                if (pages.isQueueDeleted()) {
+                    directory.remove(file);
+                    invocation.printInfo("Left out the messages of " + pages + ", which was deleted meanwhile");
                     continue;
                 }
-                saved.add(new SavedQueue(vhost, name, file, pages.count()));
-                delayed += delayQueues.contains(queue) ? 1 : 0;
-                call.say("Saved " + pages.count() + " messages of " + pages);
+                savedQueues.add(new SavedQueue(vhost, name, file, pages.count()));
+                delayQueueCount += delayQueues.contains(queue) ? 1 : 0;
+                invocation.printInfo("Saved " + pages.count() + " messages of " + pages);
             }
         }
-        Collections.rotate(saved, -delayed);
-        Manifest manifest = folder.finish(saved);
-        call.tell("The backup is complete: " + manifest.content() + ".", manifest.counts("ok"));
+        Collections.rotate(savedQueues, -delayQueueCount);
+        Manifest manifest = directory.finish(savedQueues);
+        invocation.printResult("The backup is complete: " + manifest.describeContent() + ".", manifest.counts("ok"));
     }
 
     /** The queues in which delayed messages wait. Definitions leave them out, because they come with their exchanges. */
     private static List<JsonNode> delayQueues(JsonNode definitions) {
         return definitions.path("exchanges").values().stream()
-                .filter(each -> each.path("type").asString("").equals("x-delayed-message"))
-                .<JsonNode>map(each -> ValueFormatter.NODES
+                .filter(element -> element.path("type").asString("").equals("x-delayed-message"))
+                .<JsonNode>map(element -> ValueFormatter.NODE_FACTORY
                         .objectNode()
-                        .put("vhost", each.path("vhost").asString(""))
-                        .put("name", QueueKind.DELAY_PREFIX + each.path("name").asString("")))
+                        .put("vhost", element.path("vhost").asString(""))
+                        .put(
+                                "name",
+                                QueueKind.DELAY_PREFIX + element.path("name").asString("")))
                 .toList();
     }
 
-    private static Predicate<String> pattern(Invocation call, String option) {
-        return new NamePattern("--" + option, call.options().getOrDefault(option, ""));
+    private static Predicate<String> pattern(Invocation invocation, String option) {
+        return new NamePattern("--" + option, invocation.options().getOrDefault(option, ""));
     }
 
-    private static void restore(Invocation call, BackupDirectory folder) throws IOException {
-        Manifest manifest = folder.verify();
-        if (call.has("verify-only")) {
-            call.tell(
-                    "The backup of " + manifest.finished() + " is intact: " + manifest.content() + ".",
+    private static void restore(Invocation invocation, BackupDirectory directory) throws IOException {
+        Manifest manifest = directory.verify();
+        if (invocation.has("verify-only")) {
+            invocation.printResult(
+                    "The backup of " + manifest.finished() + " is intact: " + manifest.describeContent() + ".",
                     manifest.counts("ok"));
         } else {
-            new BackupRestorer(call, folder, manifest).run();
+            new BackupRestorer(invocation, directory, manifest).run();
         }
     }
 }

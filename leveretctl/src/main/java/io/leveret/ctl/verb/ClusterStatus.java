@@ -23,89 +23,91 @@ import tools.jackson.databind.node.ObjectNode;
 /** The command cluster_status. */
 final class ClusterStatus {
     /** States in which a node can tell about members only. */
-    private static final Set<String> NOT_SERVING = Set.of("starting", "waiting", "leaving");
+    private static final Set<String> NOT_SERVING_STATES = Set.of("starting", "waiting", "leaving");
 
-    private static final String PORTS = "Unreachable inter-node ports";
+    private static final String PORTS_HEADING = "Unreachable inter-node ports";
 
-    private final Invocation call;
+    private final Invocation invocation;
     private final JsonNode nodes;
     private final JsonNode overview;
     private final JsonNode features;
     private final JsonNode members;
 
     /** Null for a node before release 1.1.0, which cannot tell. */
-    private final @Nullable JsonNode unreachable;
+    private final @Nullable JsonNode unreachablePorts;
     /** Null for a node before release 1.1.0, which cannot tell. */
-    private final @Nullable JsonNode incomplete;
+    private final @Nullable JsonNode incompleteQueues;
 
-    private ClusterStatus(Invocation call) {
-        this.call = call;
-        this.nodes = call.client().get("/nodes");
-        this.overview = call.client().get("/overview");
-        this.features = call.client().get("/feature-flags");
-        this.members = members(call);
-        this.unreachable = unreachable(call);
-        ControlClient.NodeResponse answer = call.client().ask("GET", "/incomplete-queues", null);
-        this.incomplete =
-                answer.isMissing() ? null : ControlClient.accepted(answer).body();
+    private ClusterStatus(Invocation invocation) {
+        this.invocation = invocation;
+        this.nodes = invocation.client().get("/nodes");
+        this.overview = invocation.client().get("/overview");
+        this.features = invocation.client().get("/feature-flags");
+        this.members = fetchMembers(invocation);
+        this.unreachablePorts = fetchUnreachablePorts(invocation);
+        ControlClient.NodeResponse response = invocation.client().request("GET", "/incomplete-queues", null);
+        this.incompleteQueues =
+                response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
 
-    static void print(Invocation call) {
-        if (call.formatter().equals("csv")) {
+    static void print(Invocation invocation) {
+        if (invocation.formatter().equals("csv")) {
             throw new UsageException("Error (argument validation): this command does not support csv");
         }
-        String state = call.client().state();
-        if (NOT_SERVING.contains(state)) {
-            JsonNode members = members(call);
-            JsonNode unreachable = unreachable(call);
-            if (call.isJson()) {
-                call.print(ValueFormatter.NODES
+        String state = invocation.client().state();
+        if (NOT_SERVING_STATES.contains(state)) {
+            JsonNode members = fetchMembers(invocation);
+            JsonNode unreachablePorts = fetchUnreachablePorts(invocation);
+            if (invocation.isJson()) {
+                invocation.print(ValueFormatter.NODE_FACTORY
                         .objectNode()
                         .set("members", members)
-                        .set("unreachable_ports", unreachable));
+                        .set("unreachable_ports", unreachablePorts));
             } else {
-                String ports = portLines(unreachable);
-                call.print(memberLines(members) + (ports.isEmpty() ? "" : "\n\n" + PORTS + "\n\n" + ports));
+                String ports = portLines(unreachablePorts);
+                invocation.print(
+                        memberLines(members) + (ports.isEmpty() ? "" : "\n\n" + PORTS_HEADING + "\n\n" + ports));
             }
             // Scripts repeat this command until it succeeds, to wait for the node.
             throw CtlException.error(
-                    CtlException.USAGE, "node " + call.node() + " does not serve clients: it is " + state);
+                    CtlException.USAGE, "node " + invocation.node() + " does not serve clients: it is " + state);
         }
-        ClusterStatus status = new ClusterStatus(call);
-        if (call.isJson()) {
-            call.print(status.json().put("state", state));
+        ClusterStatus status = new ClusterStatus(invocation);
+        if (invocation.isJson()) {
+            invocation.print(status.json().put("state", state));
         } else {
-            status.text(state);
+            status.printText(state);
         }
     }
 
     /** Empty for a node of release 0.2.0. */
-    private static JsonNode members(Invocation call) {
-        ControlClient.NodeResponse answer = call.client().ask("GET", "/members", null);
-        return answer.isMissing()
-                ? ValueFormatter.NODES.arrayNode()
-                : ControlClient.accepted(answer).body();
+    private static JsonNode fetchMembers(Invocation invocation) {
+        ControlClient.NodeResponse response = invocation.client().request("GET", "/members", null);
+        return response.isMissing()
+                ? ValueFormatter.NODE_FACTORY.arrayNode()
+                : ControlClient.requireOk(response).body();
     }
 
-    private static @Nullable JsonNode unreachable(Invocation call) {
-        ControlClient.NodeResponse answer = call.client().ask("GET", "/node/process/unreachable-ports/all", null);
-        return answer.isMissing() ? null : ControlClient.accepted(answer).body();
+    private static @Nullable JsonNode fetchUnreachablePorts(Invocation invocation) {
+        ControlClient.NodeResponse response =
+                invocation.client().request("GET", "/node/process/unreachable-ports/all", null);
+        return response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
 
-    private static String portLines(@Nullable JsonNode unreachable) {
-        return unreachable == null
+    private static String portLines(@Nullable JsonNode unreachablePorts) {
+        return unreachablePorts == null
                 ? ""
-                : unreachable.values().stream()
-                        .map(each -> ControlClient.JSON
-                                .treeToValue(each, UnreachablePorts.class)
+                : unreachablePorts.values().stream()
+                        .map(element -> ControlClient.JSON
+                                .treeToValue(element, UnreachablePorts.class)
                                 .describe())
-                        .collect(lines());
+                        .collect(joiningLines());
     }
 
     private static String memberLines(JsonNode members) {
         return members.isEmpty()
                 ? "(this node runs an earlier release, which does not report its members)"
-                : members.values().stream().map(ClusterStatus::memberLine).collect(lines());
+                : members.values().stream().map(ClusterStatus::memberLine).collect(joiningLines());
     }
 
     private static String memberLine(JsonNode member) {
@@ -116,111 +118,115 @@ final class ClusterStatus {
                     .append(": ")
                     .append(member.hasNonNull(key) ? member.path(key).asString() : "unknown");
         }
-        member.path("waits_for").forEach(each -> line.append("\n  waits for ").append(each.asString("")));
+        member.path("waits_for")
+                .forEach(element -> line.append("\n  waits for ").append(element.asString("")));
         JsonNode setAside = member.path("set_aside");
-        JsonNode named = setAside.path("first");
-        named.forEach(each -> line.append("\n  has set aside ").append(SetAsideVerbs.describe(each)));
-        int more = setAside.path("queues").asInt(0) - named.size();
-        if (more > 0) {
-            line.append("\n  and messages of ").append(more).append(" more queues: see list_set_aside");
+        JsonNode listedQueues = setAside.path("first");
+        listedQueues.forEach(element -> line.append("\n  has set aside ").append(SetAsideVerbs.describe(element)));
+        int omittedCount = setAside.path("queues").asInt(0) - listedQueues.size();
+        if (omittedCount > 0) {
+            line.append("\n  and messages of ").append(omittedCount).append(" more queues: see list_set_aside");
         }
-        if (!named.isEmpty()) {
+        if (!listedQueues.isEmpty()) {
             line.append("\n  ").append(SetAsideVerbs.advice(name(member)));
         }
         return line.toString();
     }
 
     private Optional<JsonNode> member(JsonNode node) {
-        return list(members, each -> name(each).equals(name(node))).stream().findFirst();
+        return select(members, element -> name(element).equals(name(node))).stream()
+                .findFirst();
     }
 
     private String maintenance(JsonNode node) {
         return member(node)
-                        .filter(each -> each.path("drained").asBoolean(false))
+                        .filter(element -> element.path("drained").asBoolean(false))
                         .isPresent()
                 ? "marked for maintenance"
                 : "not under maintenance";
     }
 
-    private List<JsonNode> running() {
-        return list(nodes, ClusterStatus::isRunning);
+    private List<JsonNode> runningNodes() {
+        return select(nodes, ClusterStatus::isRunning);
     }
 
     private static boolean isRunning(JsonNode node) {
         return node.path("running").asBoolean(false);
     }
 
-    private static List<JsonNode> list(JsonNode array, Predicate<JsonNode> which) {
-        return StreamSupport.stream(array.spliterator(), false).filter(which).toList();
+    private static List<JsonNode> select(JsonNode array, Predicate<JsonNode> filter) {
+        return StreamSupport.stream(array.spliterator(), false).filter(filter).toList();
     }
 
     private static String name(JsonNode node) {
         return node.path("name").asString("");
     }
 
-    private void text(String state) {
-        call.say("Cluster status of node " + call.node() + " ...");
-        NodeStatus.warnIfPaused(call, state);
-        section(
+    private void printText(String state) {
+        invocation.printInfo("Cluster status of node " + invocation.node() + " ...");
+        NodeStatus.warnIfPaused(invocation, state);
+        printSection(
                 "Basics",
                 "Cluster name: " + overview.path("cluster_name").asString("")
                         + "\nTotal CPU cores available cluster-wide: "
                         + cores().values().stream().mapToInt(JsonNode::asInt).sum());
-        section(
+        printSection(
                 "Disk Nodes",
-                list(nodes, node -> true).stream().map(ClusterStatus::name).collect(lines()));
-        section("Running Nodes", running().stream().map(ClusterStatus::name).collect(lines()));
-        section(
+                select(nodes, node -> true).stream().map(ClusterStatus::name).collect(joiningLines()));
+        printSection(
+                "Running Nodes",
+                runningNodes().stream().map(ClusterStatus::name).collect(joiningLines()));
+        printSection(
                 "Versions",
-                running().stream()
+                runningNodes().stream()
                         .map(node -> name(node) + ": RabbitMQ "
                                 + overview.path("rabbitmq_version").asString("") + " on "
                                 + runtime(node))
-                        .collect(lines()));
-        section(
+                        .collect(joiningLines()));
+        printSection(
                 "CPU Cores",
                 cores().properties().stream()
                         .map(node -> "Node: " + node.getKey() + ", available CPU cores: " + node.getValue())
-                        .collect(lines()));
-        section(
+                        .collect(joiningLines()));
+        printSection(
                 "Maintenance status",
-                running().stream()
+                runningNodes().stream()
                         .map(node -> "Node: " + name(node) + ", status: " + maintenance(node))
-                        .collect(lines()));
-        section("Alarms", AlarmFormatter.text(nodes));
+                        .collect(joiningLines()));
+        printSection("Alarms", AlarmFormatter.text(nodes));
         String partitions = partitions();
-        section("Network Partitions", partitions.isEmpty() ? "(none)" : partitions + "\n" + BrokenLink.ADVICE);
-        section(
+        printSection("Network Partitions", partitions.isEmpty() ? "(none)" : partitions + "\n" + BrokenLink.ADVICE);
+        printSection(
                 "Listeners",
-                list(overview.path("listeners"), listener -> true).stream()
+                select(overview.path("listeners"), listener -> true).stream()
                         .map(listener -> "Node: " + listener.path("node").asString("") + ", "
                                 + ListenerFormatter.text("interface", listener))
-                        .collect(lines()));
-        section("Members", memberLines(members));
+                        .collect(joiningLines()));
+        printSection("Members", memberLines(members));
         if (!zones().isEmpty()) {
-            section("Zones", zoneLines());
+            printSection("Zones", zoneLines());
         }
-        if (unreachable != null && !unreachable.isEmpty()) {
-            section(PORTS, portLines(unreachable));
+        if (unreachablePorts != null && !unreachablePorts.isEmpty()) {
+            printSection(PORTS_HEADING, portLines(unreachablePorts));
         }
-        if (incomplete != null && !incomplete.isEmpty()) {
-            section("Incomplete queues", SafetyVerbs.incomplete(incomplete));
+        if (incompleteQueues != null && !incompleteQueues.isEmpty()) {
+            printSection("Incomplete queues", SafetyVerbs.formatIncompleteQueues(incompleteQueues));
         }
-        call.print("Feature flags\n");
-        features.forEach(flag -> call.print(
+        invocation.print("Feature flags\n");
+        features.forEach(flag -> invocation.print(
                 "Flag: " + name(flag) + ", state: " + flag.path("state").asString("")));
     }
 
     /** The number of processors of each node that has answered. */
     private ObjectNode cores() {
-        ObjectNode cores = ValueFormatter.NODES.objectNode();
-        list(nodes, node -> node.has("processors")).forEach(node -> cores.set(name(node), node.path("processors")));
+        ObjectNode cores = ValueFormatter.NODE_FACTORY.objectNode();
+        select(nodes, node -> node.has("processors")).forEach(node -> cores.set(name(node), node.path("processors")));
         return cores;
     }
 
     /** The nodes of each zone. */
     private Map<String, List<String>> zones() {
-        return list(nodes, node -> node.hasNonNull("zone")).stream()
+        return select(nodes, node -> node.hasNonNull("zone")).stream()
                 .collect(Collectors.groupingBy(
                         node -> node.path("zone").asString(),
                         TreeMap::new,
@@ -228,13 +234,13 @@ final class ClusterStatus {
     }
 
     private String zoneLines() {
-        String without = list(nodes, node -> !node.hasNonNull("zone")).stream()
+        String nodesWithoutZone = select(nodes, node -> !node.hasNonNull("zone")).stream()
                 .map(ClusterStatus::name)
                 .collect(Collectors.joining(", "));
         return zones().entrySet().stream()
                         .map(zone -> "Zone: " + zone.getKey() + ", nodes: " + String.join(", ", zone.getValue()))
-                        .collect(lines())
-                + (without.isEmpty() ? "" : "\nWithout a zone: " + without);
+                        .collect(joiningLines())
+                + (nodesWithoutZone.isEmpty() ? "" : "\nWithout a zone: " + nodesWithoutZone);
     }
 
     private String runtime(JsonNode node) {
@@ -242,48 +248,48 @@ final class ClusterStatus {
     }
 
     private String partitions() {
-        return list(nodes, node -> !node.path("partitions").isEmpty()).stream()
+        return select(nodes, node -> !node.path("partitions").isEmpty()).stream()
                 .map(node -> "Node " + name(node) + " cannot communicate with "
                         + node.path("partitions").values().stream()
-                                .map(other -> other.asString(""))
+                                .map(peer -> peer.asString(""))
                                 .collect(Collectors.joining(", ")))
-                .collect(lines());
+                .collect(joiningLines());
     }
 
-    private static Collector<CharSequence, ?, String> lines() {
+    private static Collector<CharSequence, ?, String> joiningLines() {
         return Collectors.joining("\n");
     }
 
-    private void section(String heading, String text) {
-        call.print(heading + "\n\n" + text + "\n");
+    private void printSection(String heading, String text) {
+        invocation.print(heading + "\n\n" + text + "\n");
     }
 
     private ObjectNode json() {
-        ObjectNode json = ValueFormatter.NODES.objectNode();
+        ObjectNode json = ValueFormatter.NODE_FACTORY.objectNode();
         json.set("alarms", AlarmFormatter.json(nodes));
         json.set("cluster_name", overview.path("cluster_name"));
         json.set(
                 "disk_nodes",
-                ValueFormatter.of(list(nodes, node -> true).stream()
+                ValueFormatter.toNode(select(nodes, node -> true).stream()
                         .map(ClusterStatus::name)
                         .toList()));
         json.set("cpu_cores", cores());
         json.set("feature_flags", features);
-        ObjectNode listeners = ValueFormatter.NODES.objectNode();
-        ObjectNode maintenance = ValueFormatter.NODES.objectNode();
-        ObjectNode versions = ValueFormatter.NODES.objectNode();
-        ObjectNode partitions = ValueFormatter.NODES.objectNode();
-        for (JsonNode node : running()) {
-            var own = ValueFormatter.NODES.arrayNode();
-            list(
+        ObjectNode listeners = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode maintenance = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode versions = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode partitions = ValueFormatter.NODE_FACTORY.objectNode();
+        for (JsonNode node : runningNodes()) {
+            var nodeListeners = ValueFormatter.NODE_FACTORY.arrayNode();
+            select(
                             overview.path("listeners"),
-                            each -> each.path("node").asString("").equals(name(node)))
-                    .forEach(each -> own.add(ListenerFormatter.json(each)));
-            listeners.set(name(node), own);
+                            element -> element.path("node").asString("").equals(name(node)))
+                    .forEach(element -> nodeListeners.add(ListenerFormatter.json(element)));
+            listeners.set(name(node), nodeListeners);
             maintenance.put(name(node), maintenance(node));
             versions.set(
                     name(node),
-                    ValueFormatter.NODES
+                    ValueFormatter.NODE_FACTORY
                             .objectNode()
                             .put(
                                     "erlang_version",
@@ -296,16 +302,17 @@ final class ClusterStatus {
                 partitions.set(name(node), node.path("partitions"));
             }
         }
-        json.set("incomplete_queues", incomplete);
+        json.set("incomplete_queues", incompleteQueues);
         json.set("listeners", listeners);
         json.set("maintenance_status", maintenance);
         json.set("members", members);
         json.set("partitions", partitions);
-        json.set("ram_nodes", ValueFormatter.NODES.arrayNode());
+        json.set("ram_nodes", ValueFormatter.NODE_FACTORY.arrayNode());
         json.set(
                 "running_nodes",
-                ValueFormatter.of(running().stream().map(ClusterStatus::name).toList()));
-        json.set("unreachable_ports", unreachable);
+                ValueFormatter.toNode(
+                        runningNodes().stream().map(ClusterStatus::name).toList()));
+        json.set("unreachable_ports", unreachablePorts);
         json.set("versions", versions);
         if (!zones().isEmpty()) {
             json.set("zones", ControlClient.JSON.valueToTree(zones()));

@@ -29,8 +29,9 @@ final class ConnectionVerbs {
                         .withOptions(
                                 Option.VHOST,
                                 Option.flag("--global", "Closes the connections of all nodes"),
-                                Option.value("--limit", "<limit>", "Closes at most this many (default: 0, for all)"),
-                                Option.value(
+                                Option.withValue(
+                                        "--limit", "<limit>", "Closes at most this many (default: 0, for all)"),
+                                Option.withValue(
                                         "--per-connection-delay",
                                         "<delay>",
                                         "The pause after each connection, in milliseconds")),
@@ -38,7 +39,7 @@ final class ConnectionVerbs {
                                 "close_all_user_connections",
                                 Group.OPERATIONS,
                                 "Instructs the broker to close all connections of the specified user",
-                                ConnectionVerbs::closeOfUser)
+                                ConnectionVerbs::closeUserConnections)
                         .withArguments("<username> <explanation>"),
                 Verb.of(
                                 "close_connection",
@@ -48,62 +49,66 @@ final class ConnectionVerbs {
                         .withArguments("<connection pid> <explanation>"));
     }
 
-    private static void close(Invocation call) {
-        JsonNode connections = call.client().get("/connections");
-        String which = call.argument(0);
-        call.say("Closing connection " + which + ", reason: " + call.argument(1) + "...");
-        if (which.startsWith("<") && !which.matches("<.+\\.[0-9]+\\.[0-9]+\\.[0-9]+>")) {
-            throw CtlException.error(CtlException.UNAVAILABLE, "Error:\n{:invalid_pid_syntax, \"" + which + "\"}");
+    private static void close(Invocation invocation) {
+        JsonNode connections = invocation.client().get("/connections");
+        String connectionId = invocation.argument(0);
+        invocation.printInfo("Closing connection " + connectionId + ", reason: " + invocation.argument(1) + "...");
+        if (connectionId.startsWith("<") && !connectionId.matches("<.+\\.[0-9]+\\.[0-9]+\\.[0-9]+>")) {
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE, "Error:\n{:invalid_pid_syntax, \"" + connectionId + "\"}");
         }
-        closeThose(
-                call,
+        closeMatching(
+                invocation,
                 connections,
-                connection -> Pids.ofConnection(connection).equals(which)
-                        || connection.path("name").asString("").equals(which),
-                call.argument(1));
+                connection -> Pids.ofConnection(connection).equals(connectionId)
+                        || connection.path("name").asString("").equals(connectionId),
+                invocation.argument(1));
     }
 
-    private static void closeAll(Invocation call) {
-        JsonNode connections = call.client().get("/connections");
-        String vhost = call.options().get("vhost");
-        String explanation = call.argument(0);
-        String where = vhost != null ? "in vhost " + vhost : call.has("global") ? "" : "on node " + call.node();
-        call.say("Closing all connections " + where + ", reason: " + explanation + "...");
-        int closed = closeThose(
-                call,
+    private static void closeAll(Invocation invocation) {
+        JsonNode connections = invocation.client().get("/connections");
+        String vhost = invocation.options().get("vhost");
+        String explanation = invocation.argument(0);
+        String scope =
+                vhost != null ? "in vhost " + vhost : invocation.has("global") ? "" : "on node " + invocation.node();
+        invocation.printInfo("Closing all connections " + scope + ", reason: " + explanation + "...");
+        int closedCount = closeMatching(
+                invocation,
                 connections,
                 connection -> vhost != null
                         ? connection.path("vhost").asString("").equals(vhost)
-                        : call.has("global")
-                                || connection.path("node").asString("").equals(call.node()),
+                        : invocation.has("global")
+                                || connection.path("node").asString("").equals(invocation.node()),
                 explanation);
-        call.conclude("Closed " + closed + " connections");
+        invocation.printOutcome("Closed " + closedCount + " connections");
     }
 
-    private static void closeOfUser(Invocation call) {
-        JsonNode connections = call.client().get("/connections");
-        call.say("Closing connections of user " + call.argument(0) + ", reason: " + call.argument(1) + "...");
-        closeThose(
-                call,
+    private static void closeUserConnections(Invocation invocation) {
+        JsonNode connections = invocation.client().get("/connections");
+        invocation.printInfo("Closing connections of user " + invocation.argument(0) + ", reason: "
+                + invocation.argument(1) + "...");
+        closeMatching(
+                invocation,
                 connections,
-                connection -> connection.path("user").asString("").equals(call.argument(0)),
-                call.argument(1));
+                connection -> connection.path("user").asString("").equals(invocation.argument(0)),
+                invocation.argument(1));
     }
 
-    private static int closeThose(Invocation call, JsonNode connections, Predicate<JsonNode> which, String reason) {
-        int limit = call.count("limit");
-        long pause = TimeUnit.MILLISECONDS.toNanos(call.count("per-connection-delay"));
-        int closed = 0;
+    private static int closeMatching(
+            Invocation invocation, JsonNode connections, Predicate<JsonNode> filter, String reason) {
+        int limit = invocation.countOption("limit");
+        long pauseNanos = TimeUnit.MILLISECONDS.toNanos(invocation.countOption("per-connection-delay"));
+        int closedCount = 0;
         for (JsonNode connection : connections) {
-            if (which.test(connection) && (limit == 0 || closed < limit)) {
+            if (filter.test(connection) && (limit == 0 || closedCount < limit)) {
                 String path = PercentEncoding.path(
                         "connections", connection.path("name").asString(""));
-                if (call.client().ask("DELETE", path, null, reason).isOk()) {
-                    closed++;
-                    LockSupport.parkNanos(pause);
+                if (invocation.client().request("DELETE", path, null, reason).isOk()) {
+                    closedCount++;
+                    LockSupport.parkNanos(pauseNanos);
                 }
             }
         }
-        return closed;
+        return closedCount;
     }
 }

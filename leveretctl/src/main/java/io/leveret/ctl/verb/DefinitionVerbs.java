@@ -30,10 +30,10 @@ import tools.jackson.databind.JsonNode;
 final class DefinitionVerbs {
     private static final Pattern NO_VHOST = Pattern.compile("(?i)v(?:irtual )?host '([^']*)' does not exist");
 
-    private static final int PROGRESS_SECONDS = 2;
+    private static final int PROGRESS_INTERVAL_SECONDS = 2;
 
     /** For smaller imports the output is that of RabbitMQ, however slow the machine is. */
-    private static final int PROGRESS_CHANGES_MIN = 1_000;
+    private static final int MIN_CHANGES_FOR_PROGRESS = 1_000;
 
     private DefinitionVerbs() {}
 
@@ -41,7 +41,7 @@ final class DefinitionVerbs {
         return List.of(
                 Verb.of("export_definitions", Group.DEFINITIONS, "Exports definitions in JSON", DefinitionVerbs::export)
                         .withArguments("<file_path | \"-\">")
-                        .withOptions(Option.value("--format", "<format>", "Only json is supported")),
+                        .withOptions(Option.withValue("--format", "<format>", "Only json is supported")),
                 Verb.of(
                                 "import_definitions",
                                 Group.DEFINITIONS,
@@ -55,103 +55,108 @@ final class DefinitionVerbs {
                                 Option.ignored("--skip-if-unchanged", "")));
     }
 
-    private static void export(Invocation call) {
-        Path folder = Path.of(call.argument(0)).toAbsolutePath().getParent();
-        boolean isToScreen = call.argument(0).equals("-");
-        if (!isToScreen && (folder == null || !Files.isDirectory(folder))) {
-            throw UsageException.badArgument("Directory " + folder + " does not exist");
+    private static void export(Invocation invocation) {
+        Path directory = Path.of(invocation.argument(0)).toAbsolutePath().getParent();
+        boolean toStdout = invocation.argument(0).equals("-");
+        if (!toStdout && (directory == null || !Files.isDirectory(directory))) {
+            throw UsageException.badArgument("Directory " + directory + " does not exist");
         }
-        if (!call.options().getOrDefault("format", "json").equalsIgnoreCase("json")) {
+        if (!invocation.options().getOrDefault("format", "json").equalsIgnoreCase("json")) {
             throw UsageException.badArgument("only the format json is written");
         }
-        JsonNode definitions = call.client().get("/definitions");
-        if (isToScreen) {
-            call.print(definitions.toString());
+        JsonNode definitions = invocation.client().get("/definitions");
+        if (toStdout) {
+            invocation.print(definitions.toString());
             return;
         }
-        call.say("Exporting definitions in JSON to a file at \"" + call.argument(0) + "\" ...");
+        invocation.printInfo("Exporting definitions in JSON to a file at \"" + invocation.argument(0) + "\" ...");
         try {
-            Files.writeString(Path.of(call.argument(0)), definitions.toString());
+            Files.writeString(Path.of(invocation.argument(0)), definitions.toString());
         } catch (IOException e) {
             throw CtlException.error(
-                    CtlException.SOFTWARE, "cannot write " + call.argument(0) + ": " + Causes.describe(e));
+                    CtlException.SOFTWARE, "cannot write " + invocation.argument(0) + ": " + Causes.describe(e));
         }
     }
 
-    private static void importFile(Invocation call) {
-        boolean isFromInput = call.arguments().isEmpty() || call.argument(0).equals("-");
-        if (!isFromInput && !Files.isReadable(Path.of(call.argument(0)))) {
-            throw UsageException.badArgument("File " + call.argument(0) + " does not exist");
+    private static void importFile(Invocation invocation) {
+        boolean fromStdin =
+                invocation.arguments().isEmpty() || invocation.argument(0).equals("-");
+        if (!fromStdin && !Files.isReadable(Path.of(invocation.argument(0)))) {
+            throw UsageException.badArgument("File " + invocation.argument(0) + " does not exist");
         }
-        call.client().get("/node");
-        call.say(
-                isFromInput
+        invocation.client().get("/node");
+        invocation.printInfo(
+                fromStdin
                         ? "Importing definitions in JSON from standard input ..."
-                        : "Importing definitions in JSON from a file at \"" + call.argument(0) + "\" ...");
-        String path = call.has("dry-run") ? "/definitions?dry-run=true" : "/definitions?report=true";
-        NodeResponse answer = sendWithProgress(call, path, read(call, isFromInput));
-        if (!answer.isOk()) {
-            Matcher vhost = NO_VHOST.matcher(answer.reason());
-            if (answer.reason().lines().count() == 1 && vhost.find()) {
+                        : "Importing definitions in JSON from a file at \"" + invocation.argument(0) + "\" ...");
+        String path = invocation.has("dry-run") ? "/definitions?dry-run=true" : "/definitions?report=true";
+        NodeResponse response = sendWithProgress(invocation, path, read(invocation, fromStdin));
+        if (!response.isOk()) {
+            Matcher vhost = NO_VHOST.matcher(response.reason());
+            if (response.reason().lines().count() == 1 && vhost.find()) {
                 throw CtlException.noVhost(vhost.group(1));
             }
-            throw CtlException.error(CtlException.UNAVAILABLE, answer.reason());
+            throw CtlException.error(CtlException.UNAVAILABLE, response.reason());
         }
-        if (call.isJson()) {
-            call.print(answer.body().toString());
+        if (invocation.isJson()) {
+            invocation.print(response.body().toString());
         } else {
-            show(call, ControlClient.JSON.treeToValue(answer.body(), ImportReport.class));
+            printReport(invocation, ControlClient.JSON.treeToValue(response.body(), ImportReport.class));
         }
     }
 
-    private static NodeResponse sendWithProgress(Invocation call, String path, Map<?, ?> definitions) {
+    private static NodeResponse sendWithProgress(Invocation invocation, String path, Map<?, ?> definitions) {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "import progress"));
         // A question that fails ends only the questions.
-        Future<?> questions = timer.scheduleWithFixedDelay(
-                () -> sayProgress(call), PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+        Future<?> progressTask = timer.scheduleWithFixedDelay(
+                () -> printProgress(invocation),
+                PROGRESS_INTERVAL_SECONDS,
+                PROGRESS_INTERVAL_SECONDS,
+                TimeUnit.SECONDS);
         try {
-            return call.client().ask("POST", path, definitions);
+            return invocation.client().request("POST", path, definitions);
         } finally {
-            questions.cancel(true);
+            progressTask.cancel(true);
             timer.shutdown();
         }
     }
 
-    private static void sayProgress(Invocation call) {
-        for (JsonNode each : call.client().get("/node/imports")) {
-            ImportProgress progress = ControlClient.JSON.treeToValue(each, ImportProgress.class);
-            if (progress.total() >= PROGRESS_CHANGES_MIN
+    private static void printProgress(Invocation invocation) {
+        for (JsonNode element : invocation.client().get("/node/imports")) {
+            ImportProgress progress = ControlClient.JSON.treeToValue(element, ImportProgress.class);
+            if (progress.total() >= MIN_CHANGES_FOR_PROGRESS
                     && !Thread.currentThread().isInterrupted()) {
-                call.say(progress.done() + " of " + progress.total() + " changes are made ...");
+                invocation.printInfo(progress.done() + " of " + progress.total() + " changes are made ...");
             }
         }
     }
 
-    private static void show(Invocation call, ImportReport report) {
-        if (call.has("dry-run") || call.has("report")) {
-            report.objects().forEach(each -> call.print(each.line()));
-            call.print((report.isImported() ? "Imported: " : "Nothing was changed. An import would give: ")
+    private static void printReport(Invocation invocation, ImportReport report) {
+        if (invocation.has("dry-run") || invocation.has("report")) {
+            report.objects().forEach(object -> invocation.print(object.line()));
+            invocation.print((report.isImported() ? "Imported: " : "Nothing was changed. An import would give: ")
                     + report.summary() + ".");
         } else {
-            report.remarks().forEach(call::say);
+            report.remarks().forEach(invocation::printInfo);
             // Scripts know this sentence from RabbitMQ. Here the import is complete by now.
-            call.say("Successfully started definition import. This process is asynchronous and can take some time.");
+            invocation.printInfo(
+                    "Successfully started definition import. This process is asynchronous and can take some time.");
         }
     }
 
-    private static Map<?, ?> read(Invocation call, boolean isFromInput) {
-        String fault;
+    private static Map<?, ?> read(Invocation invocation, boolean fromStdin) {
+        String error;
         try {
-            byte[] file = isFromInput ? System.in.readAllBytes() : Files.readAllBytes(Path.of(call.argument(0)));
+            byte[] file = fromStdin ? System.in.readAllBytes() : Files.readAllBytes(Path.of(invocation.argument(0)));
             if (LenientJson.read(file) instanceof Map<?, ?> definitions) {
                 return definitions;
             }
-            fault = "expected an object in braces";
+            error = "expected an object in braces";
         } catch (IOException | NotJsonException e) {
-            fault = String.valueOf(e.getMessage());
+            error = String.valueOf(e.getMessage());
         }
         throw CtlException.error(
-                CtlException.DATA, "Failed to deserialise input (format: JSON) (error: " + fault + ")");
+                CtlException.DATA_ERROR, "Failed to deserialise input (format: JSON) (error: " + error + ")");
     }
 }

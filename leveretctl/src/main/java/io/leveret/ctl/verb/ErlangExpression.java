@@ -17,33 +17,34 @@ record ErlangExpression(String shape, List<String> strings) {
     private static final Pattern ESCAPE = Pattern.compile(
             "\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{2})|x\\{(\\p{XDigit}{1,5})}|\\^(.)|(.))", Pattern.DOTALL);
 
-    private static final String LETTERS = "bdefnrstv";
-    private static final String MEANINGS = "\b\177\033\f\n\r \t\013";
+    private static final String ESCAPE_LETTERS = "bdefnrstv";
+    private static final String ESCAPE_VALUES = "\b\177\033\f\n\r \t\013";
 
     static ErlangExpression of(String text) {
         List<String> strings = new ArrayList<>();
-        String rest = STRING.matcher(text).replaceAll(string -> {
-            strings.add(unescaped(string.group(1)));
+        String withoutStrings = STRING.matcher(text).replaceAll(string -> {
+            strings.add(unescape(string.group(1)));
             return "\"\"";
         });
-        return new ErlangExpression(BINARY.matcher(rest.replaceAll("\\s+", "")).replaceAll("\\$"), strings);
+        return new ErlangExpression(
+                BINARY.matcher(withoutStrings.replaceAll("\\s+", "")).replaceAll("\\$"), strings);
     }
 
-    private static String unescaped(String text) {
+    private static String unescape(String text) {
         return ESCAPE.matcher(text).replaceAll(escape -> {
             String hex = escape.group(2) == null ? escape.group(3) : escape.group(2);
-            int meant;
+            int codePoint;
             if (escape.group(1) != null) {
-                meant = Integer.parseInt(escape.group(1), 8);
+                codePoint = Integer.parseInt(escape.group(1), 8);
             } else if (hex != null) {
-                meant = Integer.parseInt(hex, 16);
+                codePoint = Integer.parseInt(hex, 16);
             } else if (escape.group(4) != null) {
-                meant = escape.group(4).charAt(0) & 31;
+                codePoint = escape.group(4).charAt(0) & 31;
             } else {
-                int letter = LETTERS.indexOf(escape.group(5));
-                meant = letter < 0 ? escape.group(5).codePointAt(0) : MEANINGS.charAt(letter);
+                int index = ESCAPE_LETTERS.indexOf(escape.group(5));
+                codePoint = index < 0 ? escape.group(5).codePointAt(0) : ESCAPE_VALUES.charAt(index);
             }
-            return Matcher.quoteReplacement(Character.toString(meant));
+            return Matcher.quoteReplacement(Character.toString(codePoint));
         });
     }
 }

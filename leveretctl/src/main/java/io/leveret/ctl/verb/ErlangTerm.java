@@ -9,42 +9,43 @@ import tools.jackson.databind.node.ArrayNode;
 /** A value as {@code eval} prints it: in Erlang's syntax on one line, or as JSON. Pure. */
 record ErlangTerm(String text, JsonNode json) {
     static ErlangTerm of(boolean value) {
-        return new ErlangTerm(String.valueOf(value), ValueFormatter.NODES.booleanNode(value));
+        return new ErlangTerm(String.valueOf(value), ValueFormatter.NODE_FACTORY.booleanNode(value));
     }
 
     static ErlangTerm atom(String name) {
-        return new ErlangTerm(name.matches("[a-z][\\w@]*") ? name : quoted(name, "'"), ValueFormatter.of(name));
+        return new ErlangTerm(name.matches("[a-z][\\w@]*") ? name : quote(name, "'"), ValueFormatter.toNode(name));
     }
 
     static ErlangTerm string(String text) {
-        return new ErlangTerm(quoted(text, "\""), ValueFormatter.of(text));
+        return new ErlangTerm(quote(text, "\""), ValueFormatter.toNode(text));
     }
 
     static ErlangTerm binary(String text) {
         String encoding = text.chars().allMatch(each -> each < 128) ? "" : "/utf8";
-        return new ErlangTerm("<<" + quoted(text, "\"") + encoding + ">>", ValueFormatter.of(text));
+        return new ErlangTerm("<<" + quote(text, "\"") + encoding + ">>", ValueFormatter.toNode(text));
     }
 
     static ErlangTerm atoms(List<JsonNode> names) {
-        return joined("[", names.stream().map(each -> atom(each.asString(""))).toList(), "]");
+        return join(
+                "[", names.stream().map(element -> atom(element.asString(""))).toList(), "]");
     }
 
     static ErlangTerm list(ErlangTerm... elements) {
-        return joined("[", List.of(elements), "]");
+        return join("[", List.of(elements), "]");
     }
 
     static ErlangTerm tuple(ErlangTerm... elements) {
-        return joined("{", List.of(elements), "}");
+        return join("{", List.of(elements), "}");
     }
 
-    private static ErlangTerm joined(String open, List<ErlangTerm> elements, String close) {
-        ArrayNode json = ValueFormatter.NODES.arrayNode();
-        elements.forEach(each -> json.add(each.json));
+    private static ErlangTerm join(String open, List<ErlangTerm> elements, String close) {
+        ArrayNode json = ValueFormatter.NODE_FACTORY.arrayNode();
+        elements.forEach(term -> json.add(term.json));
         return new ErlangTerm(
                 elements.stream().map(ErlangTerm::text).collect(Collectors.joining(",", open, close)), json);
     }
 
-    private static String quoted(String text, String quote) {
+    private static String quote(String text, String quote) {
         return quote + text.replace("\\", "\\\\").replace(quote, "\\" + quote) + quote;
     }
 }

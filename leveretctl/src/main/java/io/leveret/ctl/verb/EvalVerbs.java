@@ -28,7 +28,7 @@ import tools.jackson.databind.JsonNode;
  * docs/reference/cli.md. An expression may hold a password, so no message repeats it.
  */
 final class EvalVerbs {
-    private static final int EXPRESSION_BYTES_MAX = 64 << 10;
+    private static final int MAX_EXPRESSION_BYTES = 64 << 10;
 
     /** Lines of a command, and the parts of expressions that it replaces. The first match counts. */
     private static final String ALTERNATIVES = """
@@ -65,22 +65,26 @@ final class EvalVerbs {
                                 "eval",
                                 Group.OPERATIONS,
                                 "Answers the Erlang expressions that Puppet, Chef and cluster scripts use",
-                                call -> eval(call, call.arguments().isEmpty() ? read(call) : call.argument(0)))
+                                invocation -> eval(
+                                        invocation,
+                                        invocation.arguments().isEmpty()
+                                                ? readExpression(invocation)
+                                                : invocation.argument(0)))
                         .withArguments("[<expression>]", 0, Verb.ANY_NUMBER),
                 Verb.of(
                                 "eval_file",
                                 Group.OPERATIONS,
                                 "As 'eval', with the expression in a file",
-                                call -> eval(call, read(call)))
+                                invocation -> eval(invocation, readExpression(invocation)))
                         .withArguments("<file_path>", 1, Verb.ANY_NUMBER));
     }
 
     /** Reads the file that the argument names, or standard input. */
-    private static String read(Invocation call) {
+    private static String readExpression(Invocation invocation) {
         try (InputStream in =
-                call.arguments().isEmpty() ? System.in : Files.newInputStream(Path.of(call.argument(0)))) {
-            byte[] bytes = in.readNBytes(EXPRESSION_BYTES_MAX + 1);
-            if (bytes.length > EXPRESSION_BYTES_MAX) {
+                invocation.arguments().isEmpty() ? System.in : Files.newInputStream(Path.of(invocation.argument(0)))) {
+            byte[] bytes = in.readNBytes(MAX_EXPRESSION_BYTES + 1);
+            if (bytes.length > MAX_EXPRESSION_BYTES) {
                 throw UsageException.badArgument("the expression is longer than 64 KiB");
             }
             return new String(bytes, StandardCharsets.UTF_8);
@@ -89,56 +93,58 @@ final class EvalVerbs {
         }
     }
 
-    private static void eval(Invocation call, String text) {
+    private static void eval(Invocation invocation, String text) {
         ErlangExpression expression = ErlangExpression.of(text);
         if (!expression.shape().endsWith(".")) {
             throw CtlException.error(CtlException.USAGE, "syntax error: an expression must end with a full stop");
         }
-        ErlangTerm value = value(call, expression);
-        call.tell(value.text(), HealthVerbs.result(call).set("value", value.json()));
+        ErlangTerm value = evaluate(invocation, expression);
+        invocation.printResult(value.text(), HealthVerbs.okResult(invocation).set("value", value.json()));
     }
 
-    private static ErlangTerm value(Invocation call, ErlangExpression expression) {
+    private static ErlangTerm evaluate(Invocation invocation, ErlangExpression expression) {
         return switch (expression.shape()) {
-            case "rabbit_access_control:check_user_pass_login($,$)." -> login(call, expression);
-            case "node()." -> fixed(call, atom(call.node()));
-            case "rabbit_misc:version()." -> fixed(call, string(RabbitMq.VERSION));
-            case "rabbit_mnesia:node_type()." -> fixed(call, atom("disc"));
-            case "application:get_env(rabbit,plugins_dir)." -> fixed(call, atom("undefined"));
+            case "rabbit_access_control:check_user_pass_login($,$)." -> checkLogin(invocation, expression);
+            case "node()." -> constant(invocation, atom(invocation.node()));
+            case "rabbit_misc:version()." -> constant(invocation, string(RabbitMq.VERSION));
+            case "rabbit_mnesia:node_type()." -> constant(invocation, atom("disc"));
+            case "application:get_env(rabbit,plugins_dir)." -> constant(invocation, atom("undefined"));
             case "rabbit:is_running().",
                     "rabbit_nodes:is_running(node(),rabbit).",
                     "lists:keymember(rabbit,1,application:which_applications())." ->
-                ErlangTerm.of(HealthVerbs.state(call).equals("running"));
+                ErlangTerm.of(HealthVerbs.fetchState(invocation).equals("running"));
             case "rabbit_mnesia:is_clustered()." ->
-                ErlangTerm.of(call.client().get("/nodes").size() > 1);
-            case "rabbit_mnesia:cluster_nodes(all).", "mnesia:system_info(db_nodes)." -> nodes(call, node -> true);
+                ErlangTerm.of(invocation.client().get("/nodes").size() > 1);
+            case "rabbit_mnesia:cluster_nodes(all).", "mnesia:system_info(db_nodes)." ->
+                nodes(invocation, node -> true);
             case "rabbit_mnesia:cluster_nodes(running).",
                     "mnesia:system_info(running_db_nodes).",
-                    "rabbit_nodes:list_running()." -> nodes(call, EvalVerbs::isRunning);
-            case "nodes()." -> nodes(call, node -> isRunning(node) && !isTarget(call, node));
+                    "rabbit_nodes:list_running()." -> nodes(invocation, EvalVerbs::isRunning);
+            case "nodes()." -> nodes(invocation, node -> isRunning(node) && !isTarget(invocation, node));
             case "rabbit_node_monitor:partitions()." ->
-                atoms(call.client().get("/nodes").values().stream()
-                        .filter(node -> isTarget(call, node))
+                atoms(invocation.client().get("/nodes").values().stream()
+                        .filter(node -> isTarget(invocation, node))
                         .flatMap(node -> node.path("partitions").values().stream())
                         .toList());
             case "rabbit_nodes:cluster_name()." ->
-                binary(call.client().get("/cluster-name").path("name").asString(""));
-            default -> throw unknown(call, expression.shape());
+                binary(invocation.client().get("/cluster-name").path("name").asString(""));
+            default -> throw unsupportedExpression(invocation, expression.shape());
         };
     }
 
     /** Scripts take any answer as a sign of life, so the node is asked. */
-    private static ErlangTerm fixed(Invocation call, ErlangTerm value) {
-        HealthVerbs.state(call);
+    private static ErlangTerm constant(Invocation invocation, ErlangTerm value) {
+        HealthVerbs.fetchState(invocation);
         return value;
     }
 
-    private static ErlangTerm login(Invocation call, ErlangExpression expression) {
+    private static ErlangTerm checkLogin(Invocation invocation, ErlangExpression expression) {
         if (expression.strings().size() != 2) {
-            throw unknown(call, expression.shape());
+            throw unsupportedExpression(invocation, expression.shape());
         }
         String name = expression.strings().get(0);
-        JsonNode user = UserVerbs.authenticated(call, name, expression.strings().get(1));
+        JsonNode user = UserVerbs.verifyCredentials(
+                invocation, name, expression.strings().get(1));
         if (user == null) {
             return tuple(atom("refused"), binary(name), string("user '~ts' - invalid credentials"), list(binary(name)));
         }
@@ -149,9 +155,9 @@ final class EvalVerbs {
         return tuple(atom("ok"), tuple(atom("user"), binary(name), tags, list(backend)));
     }
 
-    private static ErlangTerm nodes(Invocation call, Predicate<JsonNode> which) {
-        return atoms(call.client().get("/nodes").values().stream()
-                .filter(which)
+    private static ErlangTerm nodes(Invocation invocation, Predicate<JsonNode> filter) {
+        return atoms(invocation.client().get("/nodes").values().stream()
+                .filter(filter)
                 .map(node -> node.path("name"))
                 .toList());
     }
@@ -160,20 +166,20 @@ final class EvalVerbs {
         return node.path("running").asBoolean(false);
     }
 
-    private static boolean isTarget(Invocation call, JsonNode node) {
-        return node.path("name").asString("").equals(call.node());
+    private static boolean isTarget(Invocation invocation, JsonNode node) {
+        return node.path("name").asString("").equals(invocation.node());
     }
 
-    private static CtlException unknown(Invocation call, String shape) {
+    private static CtlException unsupportedExpression(Invocation invocation, String shape) {
         String advice = shape.contains("application:set_env")
                 ? "Put the setting into rabbitmq.conf, and restart the node"
                 : ALTERNATIVES
                         .lines()
                         .map(line -> List.of(line.split(" ")))
-                        .filter(words -> words.stream().skip(1).anyMatch(shape::contains))
+                        .filter(tokens -> tokens.stream().skip(1).anyMatch(shape::contains))
                         .findFirst()
-                        .map(words -> "Use '" + call.program() + " " + words.get(0) + "' instead")
-                        .orElse("'" + call.program() + " help' lists the commands to use instead");
+                        .map(tokens -> "Use '" + invocation.program() + " " + tokens.get(0) + "' instead")
+                        .orElse("'" + invocation.program() + " help' lists the commands to use instead");
         return CtlException.error(
                 CtlException.UNAVAILABLE,
                 "Leveret runs on Java, and cannot evaluate this Erlang expression. " + advice);

@@ -26,7 +26,7 @@ final class FeatureVerbs {
                                 "Enables a feature flag, or names the nodes that are too old for it",
                                 FeatureVerbs::enable)
                         .withArguments("<all | feature_flag>")
-                        .withOptions(Option.ignored("--experimental", "").or("-e")),
+                        .withOptions(Option.ignored("--experimental", "").withAlias("-e")),
                 Verb.of(
                                 "list_deprecated_features",
                                 Group.FEATURE_FLAGS,
@@ -38,42 +38,44 @@ final class FeatureVerbs {
                         "check_if_any_deprecated_features_are_used",
                         Group.MONITORING,
                         "Always passes: Leveret deprecates nothing",
-                        call -> HealthVerbs.passed(
-                                call,
+                        invocation -> HealthVerbs.printPassed(
+                                invocation,
                                 "Checking if any deprecated features are used ...",
                                 "Cluster reported no deprecated features in use")),
                 Verb.of("list_feature_flags", Group.FEATURE_FLAGS, "Lists feature flags", FeatureVerbs::list)
                         .withColumns(COLUMNS));
     }
 
-    private static void list(Invocation call) {
-        Listing listing = new Listing(call, Listing.columns(call, List.of("name", "state"), COLUMNS));
-        JsonNode flags = call.client().get("/feature-flags");
-        call.say("Listing feature flags ...");
+    private static void list(Invocation invocation) {
+        Listing listing =
+                new Listing(invocation, Listing.requestedColumns(invocation, List.of("name", "state"), COLUMNS));
+        JsonNode flags = invocation.client().get("/feature-flags");
+        invocation.printInfo("Listing feature flags ...");
         listing.addAll(flags).printStream();
     }
 
-    private static void listDeprecated(Invocation call) {
-        call.client().get("/node");
-        call.say("Listing deprecated features" + (call.has("used") ? " in use" : "") + " ...");
-        new Listing(call, List.of()).printStream();
+    private static void listDeprecated(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Listing deprecated features" + (invocation.has("used") ? " in use" : "") + " ...");
+        new Listing(invocation, List.of()).printStream();
     }
 
-    private static void enable(Invocation call) {
-        String name = call.argument(0);
+    private static void enable(Invocation invocation) {
+        String name = invocation.argument(0);
         boolean isAll = name.equals("all");
-        List<JsonNode> flags = call.client().get("/feature-flags").values().stream()
+        List<JsonNode> flags = invocation.client().get("/feature-flags").values().stream()
                 .filter(flag -> isAll || flag.path("name").asString("").equals(name))
                 .toList();
-        call.say(isAll ? "Enabling all feature flags ..." : "Enabling feature flag \"" + name + "\" ...");
+        invocation.printInfo(isAll ? "Enabling all feature flags ..." : "Enabling feature flag \"" + name + "\" ...");
         if (!isAll && flags.isEmpty()) {
-            throw CtlException.error(CtlException.USAGE, "This feature flag is not supported by node " + call.node());
+            throw CtlException.error(
+                    CtlException.USAGE, "This feature flag is not supported by node " + invocation.node());
         }
         for (JsonNode flag : flags) {
             if (!flag.path("state").asString("").equals("enabled")) {
                 String path =
                         PercentEncoding.path("feature-flags", flag.path("name").asString(""), "enable");
-                ControlClient.accepted(call.client().ask("PUT", path, null));
+                ControlClient.requireOk(invocation.client().request("PUT", path, null));
             }
         }
     }

@@ -55,12 +55,20 @@ final class HealthVerbs {
                         "check_virtual_hosts",
                         Group.MONITORING,
                         "Health check that every vhost runs on the node",
-                        call -> passed(
-                                call,
-                                "Checking if all vhosts are running on node " + call.node() + " ...",
-                                "Node " + call.node() + " reported all vhosts as running")),
-                Verb.of("is_booting", Group.MONITORING, "Checks whether the broker is booting", HealthVerbs::isBooting),
-                Verb.of("is_running", Group.MONITORING, "Checks whether the broker is running", HealthVerbs::isRunning),
+                        invocation -> printPassed(
+                                invocation,
+                                "Checking if all vhosts are running on node " + invocation.node() + " ...",
+                                "Node " + invocation.node() + " reported all vhosts as running")),
+                Verb.of(
+                        "is_booting",
+                        Group.MONITORING,
+                        "Checks whether the broker is booting",
+                        HealthVerbs::printIsBooting),
+                Verb.of(
+                        "is_running",
+                        Group.MONITORING,
+                        "Checks whether the broker is running",
+                        HealthVerbs::printIsRunning),
                 Verb.of("listeners", Group.MONITORING, "Lists the listeners of the node", HealthVerbs::listeners),
                 Verb.of(
                                 "memory_breakdown",
@@ -75,233 +83,258 @@ final class HealthVerbs {
                         HealthVerbs::version));
     }
 
-    static ObjectNode result(Invocation call) {
-        return ValueFormatter.NODES.objectNode().put("result", "ok").put("node", call.node());
+    static ObjectNode okResult(Invocation invocation) {
+        return ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok").put("node", invocation.node());
     }
 
-    static void passed(Invocation call, String doing, String sentence) {
-        call.client().get("/node");
-        call.say(doing);
-        call.tell(sentence, ValueFormatter.NODES.objectNode().put("result", "ok"));
+    static void printPassed(Invocation invocation, String progressMessage, String message) {
+        invocation.client().get("/node");
+        invocation.printInfo(progressMessage);
+        invocation.printResult(message, ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok"));
     }
 
-    static NodeResponse check(Invocation call, String... path) {
+    static NodeResponse runCheck(Invocation invocation, String... path) {
         List<String> segments = new ArrayList<>(List.of("health", "checks"));
         segments.addAll(List.of(path));
-        NodeResponse answer = call.client().ask("GET", PercentEncoding.path(segments.toArray(String[]::new)), null);
-        return answer.status() == 503 && answer.body().has("status") ? answer : ControlClient.accepted(answer);
+        NodeResponse response =
+                invocation.client().request("GET", PercentEncoding.path(segments.toArray(String[]::new)), null);
+        return response.status() == 503 && response.body().has("status") ? response : ControlClient.requireOk(response);
     }
 
     // ---- queues
 
-    private static void checkMirrors(Invocation call) {
-        NodeResponse answer = check(call, "node-is-mirror-sync-critical");
-        call.say("Checking if node " + call.node() + " is critical for data safety of any classic mirrored queues ...");
-        if (answer.isOk()) {
-            call.tell(
-                    "Node " + call.node() + " reported no classic mirrored queues without online synchronised mirrors",
-                    ValueFormatter.NODES.objectNode().put("result", "ok"));
+    private static void checkMirrors(Invocation invocation) {
+        NodeResponse response = runCheck(invocation, "node-is-mirror-sync-critical");
+        invocation.printInfo("Checking if node " + invocation.node()
+                + " is critical for data safety of any classic mirrored queues ...");
+        if (response.isOk()) {
+            invocation.printResult(
+                    "Node " + invocation.node()
+                            + " reported no classic mirrored queues without online synchronised mirrors",
+                    ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok"));
             return;
         }
-        throw critical(
-                call,
-                answer,
+        throw criticalFailure(
+                invocation,
+                response,
                 "local classic mirrored queues without online synchronised mirrors",
-                "would lose its only synchronised replica (master) if node " + call.node() + " is stopped");
+                "would lose its only synchronised replica (master) if node " + invocation.node() + " is stopped");
     }
 
-    private static void checkQuorum(Invocation call) {
-        NodeResponse answer = check(call, "node-is-quorum-critical");
-        call.say("Checking if node " + call.node() + " is critical for quorum of any queues/streams ...");
-        if (!answer.isOk()) {
-            throw critical(
-                    call,
-                    answer,
+    private static void checkQuorum(Invocation invocation) {
+        NodeResponse response = runCheck(invocation, "node-is-quorum-critical");
+        invocation.printInfo(
+                "Checking if node " + invocation.node() + " is critical for quorum of any queues/streams ...");
+        if (!response.isOk()) {
+            throw criticalFailure(
+                    invocation,
+                    response,
                     "local queues with minimum online quorum",
-                    "will become unavailable if node " + call.node() + " stops");
+                    "will become unavailable if node " + invocation.node() + " stops");
         }
-        call.tell(
-                "Node " + call.node() + " reported no quorum queues with minimum quorum",
-                ValueFormatter.NODES.objectNode().put("result", "ok"));
+        invocation.printResult(
+                "Node " + invocation.node() + " reported no quorum queues with minimum quorum",
+                ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok"));
     }
 
     /** Why a check has failed, and for which queues. */
-    static String finding(NodeResponse answer) {
-        return answer.reason() + "."
-                + SafetyVerbs.networkProblems(answer.body()).stream()
+    static String describeFailure(NodeResponse response) {
+        return response.reason() + "."
+                + SafetyVerbs.networkProblems(response.body()).stream()
                         .map(line -> "\n" + line)
                         .collect(Collectors.joining())
-                + answer.body().path("queues").values().stream()
-                        .map(queue -> "\n" + readable(queue))
+                + response.body().path("queues").values().stream()
+                        .map(queue -> "\n" + describeQueue(queue))
                         .collect(Collectors.joining());
     }
 
     /** A line for each queue. Without queues, or with network problems, the cluster itself is at risk. */
-    private static CtlException critical(Invocation call, NodeResponse answer, String finding, String consequence) {
-        JsonNode queues = answer.body().path("queues");
-        ObjectNode findings = ValueFormatter.NODES.objectNode();
-        List<String> problems = SafetyVerbs.networkProblems(answer.body());
-        boolean isAboutCluster = queues.isEmpty() || !problems.isEmpty();
+    private static CtlException criticalFailure(
+            Invocation invocation, NodeResponse response, String finding, String consequence) {
+        JsonNode queues = response.body().path("queues");
+        ObjectNode findings = ValueFormatter.NODE_FACTORY.objectNode();
+        List<String> problems = SafetyVerbs.networkProblems(response.body());
+        boolean isClusterAtRisk = queues.isEmpty() || !problems.isEmpty();
         if (!problems.isEmpty()) {
-            findings.set("network_problems", ValueFormatter.of(problems));
+            findings.set("network_problems", ValueFormatter.toNode(problems));
         }
-        findings.put("message", isAboutCluster ? answer.reason() : "Node " + call.node() + " reported " + finding)
+        findings.put(
+                        "message",
+                        isClusterAtRisk ? response.reason() : "Node " + invocation.node() + " reported " + finding)
                 .putArray("queues")
                 .addAll(queues.values());
-        return call.failedCheck(
-                isAboutCluster
-                        ? "Error:\n" + finding(answer)
+        return invocation.checkFailure(
+                isClusterAtRisk
+                        ? "Error:\n" + describeFailure(response)
                         : queues.values().stream()
-                                .map(queue -> readable(queue) + " " + consequence)
+                                .map(queue -> describeQueue(queue) + " " + consequence)
                                 .collect(Collectors.joining("\n")),
                 findings);
     }
 
     /** Nodes before 1.0.0 give no {@code readable_name}. */
-    static String readable(JsonNode queue) {
+    static String describeQueue(JsonNode queue) {
         return "queue '" + queue.path("name").asString("") + "' in vhost '"
                 + queue.path("vhost").asString("") + "'";
     }
 
     // ---- ports
 
-    static List<JsonNode> ownListeners(Invocation call) {
-        return call.client().get("/node/listeners").values().stream()
-                .sorted(Comparator.comparingInt(each -> each.path("port").asInt(0)))
+    static List<JsonNode> fetchListeners(Invocation invocation) {
+        return invocation.client().get("/node/listeners").values().stream()
+                .sorted(Comparator.comparingInt(element -> element.path("port").asInt(0)))
                 .toList();
     }
 
-    private static void listeners(Invocation call) {
-        List<JsonNode> listeners = ownListeners(call);
-        call.say("Asking node " + call.node() + " to report its protocol listeners ...");
-        if (call.isJson()) {
-            ObjectNode object = result(call);
+    private static void listeners(Invocation invocation) {
+        List<JsonNode> listeners = fetchListeners(invocation);
+        invocation.printInfo("Asking node " + invocation.node() + " to report its protocol listeners ...");
+        if (invocation.isJson()) {
+            ObjectNode object = okResult(invocation);
             var list = object.putArray("listeners");
-            listeners.forEach(each -> list.add(ListenerFormatter.json(each)));
-            call.print(object);
+            listeners.forEach(element -> list.add(ListenerFormatter.json(element)));
+            invocation.print(object);
             return;
         }
-        listeners.forEach(each -> call.print(ListenerFormatter.text("Interface", each)));
+        listeners.forEach(element -> invocation.print(ListenerFormatter.text("Interface", element)));
     }
 
-    private static void checkPort(Invocation call) {
-        String port = call.argument(0);
+    private static void checkPort(Invocation invocation) {
+        String port = invocation.argument(0);
         if (!port.matches("\\+?[0-9]+")) {
             throw UsageException.badArgument("Argument must be a positive integer");
         }
-        NodeResponse answer = check(call, "port-listener", port);
-        call.say("Asking node " + call.node() + " if there's an active listener on port " + port + " ...");
-        if (!answer.isOk()) {
-            throw call.failedCheck(
-                    "No listener for port " + port + " is active on node " + call.node()
+        NodeResponse response = runCheck(invocation, "port-listener", port);
+        invocation.printInfo(
+                "Asking node " + invocation.node() + " if there's an active listener on port " + port + " ...");
+        if (!response.isOk()) {
+            throw invocation.checkFailure(
+                    "No listener for port " + port + " is active on node " + invocation.node()
                             + ". Found listeners that use the following ports: "
-                            + words(answer.body().path("ports")),
-                    result(call).put("missing", port).set("ports", answer.body().path("ports")));
+                            + joinValues(response.body().path("ports")),
+                    okResult(invocation)
+                            .put("missing", port)
+                            .set("ports", response.body().path("ports")));
         }
-        call.tell(
-                "A listener for port " + port + " is running on node " + call.node() + ".",
-                result(call).put("port", port));
+        invocation.printResult(
+                "A listener for port " + port + " is running on node " + invocation.node() + ".",
+                okResult(invocation).put("port", port));
     }
 
-    private static void checkProtocol(Invocation call) {
-        String protocol = call.argument(0);
-        NodeResponse answer = check(call, "protocol-listener", protocol);
-        call.say("Asking node " + call.node() + " if there's an active listener for protocol " + protocol + " ...");
-        if (!answer.isOk()) {
-            throw call.failedCheck(
-                    "Error:\nNo listener for protocol " + protocol + " is active on node " + call.node()
+    private static void checkProtocol(Invocation invocation) {
+        String protocol = invocation.argument(0);
+        NodeResponse response = runCheck(invocation, "protocol-listener", protocol);
+        invocation.printInfo("Asking node " + invocation.node() + " if there's an active listener for protocol "
+                + protocol + " ...");
+        if (!response.isOk()) {
+            throw invocation.checkFailure(
+                    "Error:\nNo listener for protocol " + protocol + " is active on node " + invocation.node()
                             + ". Found listeners for the following protocols: "
-                            + words(answer.body().path("protocols")),
-                    result(call)
+                            + joinValues(response.body().path("protocols")),
+                    okResult(invocation)
                             .put("missing", protocol)
-                            .set("protocols", answer.body().path("protocols")));
+                            .set("protocols", response.body().path("protocols")));
         }
-        call.tell(
-                "A listener for protocol " + protocol + " is running on node " + call.node() + ".",
-                result(call).put("protocol", protocol));
+        invocation.printResult(
+                "A listener for protocol " + protocol + " is running on node " + invocation.node() + ".",
+                okResult(invocation).put("protocol", protocol));
     }
 
-    private static String words(JsonNode list) {
-        return list.values().stream().map(ValueFormatter::plain).distinct().collect(Collectors.joining(", "));
+    private static String joinValues(JsonNode list) {
+        return list.values().stream()
+                .map(ValueFormatter::toPlainText)
+                .distinct()
+                .collect(Collectors.joining(", "));
     }
 
     // ---- the broker
 
-    static String state(Invocation call) {
-        return call.client().get("/node/process").path("state").asString("");
+    static String fetchState(Invocation invocation) {
+        return invocation.client().get("/node/process").path("state").asString("");
     }
 
-    private static String running(Invocation call) {
-        return "RabbitMQ on node " + call.node() + " is fully booted and running";
+    private static String runningMessage(Invocation invocation) {
+        return "RabbitMQ on node " + invocation.node() + " is fully booted and running";
     }
 
-    private static void checkRunning(Invocation call) {
-        call.say("Checking if RabbitMQ is running on node " + call.node() + " ...");
-        String state = state(call);
+    private static void checkRunning(Invocation invocation) {
+        invocation.printInfo("Checking if RabbitMQ is running on node " + invocation.node() + " ...");
+        String state = fetchState(invocation);
         if (!state.equals("running")) {
-            throw CtlException.error(CtlException.UNAVAILABLE, notRunning(call, state));
+            throw CtlException.error(CtlException.UNAVAILABLE, notRunningMessage(invocation, state));
         }
-        call.tell(running(call), ValueFormatter.NODES.objectNode().put("message", running(call)));
+        invocation.printResult(
+                runningMessage(invocation),
+                ValueFormatter.NODE_FACTORY.objectNode().put("message", runningMessage(invocation)));
     }
 
-    private static String notRunning(Invocation call, String state) {
-        return "RabbitMQ on node " + call.node()
+    private static String notRunningMessage(Invocation invocation, String state) {
+        return "RabbitMQ on node " + invocation.node()
                 + (state.equals("starting")
                         ? " is booting up"
                         : " is not running or has not fully booted yet (check with is_booting)");
     }
 
-    private static void isRunning(Invocation call) {
-        call.say("Asking node " + call.node() + " for its status ...");
-        String state = state(call);
+    private static void printIsRunning(Invocation invocation) {
+        invocation.printInfo("Asking node " + invocation.node() + " for its status ...");
+        String state = fetchState(invocation);
         boolean isRunning = state.equals("running");
-        String sentence = isRunning ? running(call) : notRunning(call, state);
-        call.tell(
-                sentence,
-                ValueFormatter.NODES.objectNode().put("result", isRunning).put("message", sentence));
+        String message = isRunning ? runningMessage(invocation) : notRunningMessage(invocation, state);
+        invocation.printResult(
+                message,
+                ValueFormatter.NODE_FACTORY
+                        .objectNode()
+                        .put("result", isRunning)
+                        .put("message", message));
     }
 
-    private static void isBooting(Invocation call) {
-        call.say("Asking node " + call.node() + " for its boot status ...");
-        boolean isBooting = state(call).equals("starting");
-        String sentence = "RabbitMQ on node " + call.node()
+    private static void printIsBooting(Invocation invocation) {
+        invocation.printInfo("Asking node " + invocation.node() + " for its boot status ...");
+        boolean isBooting = fetchState(invocation).equals("starting");
+        String message = "RabbitMQ on node " + invocation.node()
                 + (isBooting
                         ? " is booting"
                         : " is fully booted (check with is_running), stopped or has not started booting yet");
-        call.tell(
-                sentence,
-                ValueFormatter.NODES.objectNode().put("result", isBooting).put("message", sentence));
+        invocation.printResult(
+                message,
+                ValueFormatter.NODE_FACTORY
+                        .objectNode()
+                        .put("result", isBooting)
+                        .put("message", message));
     }
 
-    private static void version(Invocation call) {
-        JsonNode overview = call.client().get("/overview");
-        call.say("Asking node " + call.node() + " for its RabbitMQ version...");
+    private static void version(Invocation invocation) {
+        JsonNode overview = invocation.client().get("/overview");
+        invocation.printInfo("Asking node " + invocation.node() + " for its RabbitMQ version...");
         String version = overview.path("rabbitmq_version").asString("");
-        call.tell(version, result(call).put("value", version));
+        invocation.printResult(version, okResult(invocation).put("value", version));
     }
 
-    private static void memory(Invocation call) {
-        JsonNode memory =
-                call.client().get(PercentEncoding.path("nodes", call.node())).path("memory");
-        call.say("Reporting memory breakdown on node " + call.node() + "...");
+    private static void memory(Invocation invocation) {
+        JsonNode memory = invocation
+                .client()
+                .get(PercentEncoding.path("nodes", invocation.node()))
+                .path("memory");
+        invocation.printInfo("Reporting memory breakdown on node " + invocation.node() + "...");
         double total = Math.max(1, memory.path("total").path("rss").asDouble(1));
-        List<Map.Entry<String, JsonNode>> parts = memory.properties().stream()
-                .filter(part -> part.getValue().isNumber())
-                .sorted(Comparator.comparingDouble((Map.Entry<String, JsonNode> part) ->
-                                part.getValue().doubleValue())
+        List<Map.Entry<String, JsonNode>> categories = memory.properties().stream()
+                .filter(category -> category.getValue().isNumber())
+                .sorted(Comparator.comparingDouble((Map.Entry<String, JsonNode> category) ->
+                                category.getValue().doubleValue())
                         .reversed())
                 .toList();
-        ObjectNode object = ValueFormatter.NODES.objectNode();
-        for (Map.Entry<String, JsonNode> part : parts) {
-            long bytes = part.getValue().longValue();
+        ObjectNode object = ValueFormatter.NODE_FACTORY.objectNode();
+        for (Map.Entry<String, JsonNode> category : categories) {
+            long bytes = category.getValue().longValue();
             double percent = Math.round(bytes / total * 10_000) / 100.0;
-            object.putObject(part.getKey()).put("bytes", bytes).put("percentage", percent);
-            if (!call.isJson()) {
-                call.print(part.getKey() + ": " + MemoryUnit.of(call).format(part.getValue()) + " (" + percent + "%)");
+            object.putObject(category.getKey()).put("bytes", bytes).put("percentage", percent);
+            if (!invocation.isJson()) {
+                invocation.print(category.getKey() + ": "
+                        + MemoryUnit.of(invocation).format(category.getValue()) + " (" + percent + "%)");
             }
         }
-        if (call.isJson()) {
-            call.print(object);
+        if (invocation.isJson()) {
+            invocation.print(object);
         }
     }
 }

@@ -19,7 +19,11 @@ final class HelpVerbs {
     /** @param verbs all commands */
     static List<Verb> all(Supplier<List<Verb>> verbs) {
         return List.of(
-                Verb.of("help", Group.HELP, "Displays usage information for a command", call -> help(call, verbs.get()))
+                Verb.of(
+                                "help",
+                                Group.HELP,
+                                "Displays usage information for a command",
+                                invocation -> help(invocation, verbs.get()))
                         .withArguments("[<command>]", 0, 1)
                         .withOptions(Option.flag("--list-commands", "Lists the commands without the usage line")),
                 Verb.of("version", Group.HELP, "Displays CLI tools version", HelpVerbs::version),
@@ -27,39 +31,40 @@ final class HelpVerbs {
                                 "autocomplete",
                                 Group.HELP,
                                 "Lists the commands that start with a prefix",
-                                call -> autocomplete(call, verbs.get()))
+                                invocation -> autocomplete(invocation, verbs.get()))
                         .withArguments("<prefix>"));
     }
 
-    private static void help(Invocation call, List<Verb> verbs) {
-        if (call.has("list-commands")) {
-            call.print(Help.commands(verbs));
+    private static void help(Invocation invocation, List<Verb> verbs) {
+        if (invocation.has("list-commands")) {
+            invocation.print(Help.commands(verbs));
             return;
         }
-        if (call.arguments().isEmpty()) {
-            call.print(Help.overview(call.program(), verbs));
+        if (invocation.arguments().isEmpty()) {
+            invocation.print(Help.overview(invocation.program(), verbs));
             return;
         }
-        Verb verb = Verb.find(verbs, call.argument(0));
+        Verb verb = Verb.find(verbs, invocation.argument(0));
         if (verb == null) {
-            throw CtlException.error(CtlException.USAGE, "\nCommand '" + call.argument(0) + "' not found.");
+            throw CtlException.error(CtlException.USAGE, "\nCommand '" + invocation.argument(0) + "' not found.");
         }
-        call.print(Help.of(verb, call.program()));
+        invocation.print(Help.of(verb, invocation.program()));
     }
 
     /** Scripts compare the version of rabbitmqctl with 3.x. */
-    private static void version(Invocation call) {
-        String own = Objects.requireNonNullElse(HelpVerbs.class.getPackage().getImplementationVersion(), "unknown");
-        String version = call.program().startsWith("rabbitmq") ? RabbitMq.VERSION : own;
-        ObjectNode json = HealthVerbs.result(call);
-        json.putObject("value").put("version", version).put("product_version", own);
-        call.tell(version, json);
+    private static void version(Invocation invocation) {
+        String productVersion =
+                Objects.requireNonNullElse(HelpVerbs.class.getPackage().getImplementationVersion(), "unknown");
+        String version = invocation.program().startsWith("rabbitmq") ? RabbitMq.VERSION : productVersion;
+        ObjectNode json = HealthVerbs.okResult(invocation);
+        json.putObject("value").put("version", version).put("product_version", productVersion);
+        invocation.printResult(version, json);
     }
 
-    private static void autocomplete(Invocation call, List<Verb> verbs) {
+    private static void autocomplete(Invocation invocation, List<Verb> verbs) {
         verbs.stream()
                 .map(Verb::name)
-                .filter(name -> name.startsWith(call.argument(0)))
-                .forEach(call::print);
+                .filter(name -> name.startsWith(invocation.argument(0)))
+                .forEach(invocation::print);
     }
 }

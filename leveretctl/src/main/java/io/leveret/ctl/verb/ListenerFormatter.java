@@ -12,22 +12,23 @@ final class ListenerFormatter {
      * {@code interface: [::], port: 5672, protocol: amqp, purpose: …}. The caller gives the first word in upper or
      * lower case.
      */
-    static String text(String first, JsonNode listener) {
-        return first + ": " + shown(listener) + ", port: " + ValueFormatter.plain(listener.path("port"))
-                + ", protocol: " + protocol(listener) + ", purpose: " + purpose(listener);
+    static String text(String interfaceLabel, JsonNode listener) {
+        return interfaceLabel + ": " + formatAddress(listener) + ", port: "
+                + ValueFormatter.toPlainText(listener.path("port")) + ", protocol: " + protocol(listener)
+                + ", purpose: " + purpose(listener);
     }
 
     static ObjectNode json(JsonNode listener) {
-        return ValueFormatter.NODES
+        return ValueFormatter.NODE_FACTORY
                 .objectNode()
-                .put("interface", shown(listener))
+                .put("interface", formatAddress(listener))
                 .put("node", listener.path("node").asString(""))
                 .put("port", listener.path("port").asInt(0))
                 .put("protocol", protocol(listener))
                 .put("purpose", purpose(listener));
     }
 
-    private static String shown(JsonNode listener) {
+    private static String formatAddress(JsonNode listener) {
         String address = listener.path("ip_address").asString("");
         return address.contains(":") ? "[" + address + "]" : address;
     }

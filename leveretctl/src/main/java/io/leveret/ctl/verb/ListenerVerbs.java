@@ -26,8 +26,8 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that try, close and open the ports of a node, and show what it has for TLS. */
 final class ListenerVerbs {
-    private static final int CONNECT_MILLIS = 5_000;
-    private static final String EVER = "/health/checks/certificate-expiration/1000/years";
+    private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
+    private static final String ALL_CERTIFICATES_PATH = "/health/checks/certificate-expiration/1000/years";
 
     private ListenerVerbs() {}
 
@@ -44,142 +44,157 @@ final class ListenerVerbs {
                                 "Health check of the certificates' expiration dates",
                                 ListenerVerbs::checkExpiration)
                         .withOptions(
-                                Option.value("--within", "<period>", "The number of units to look ahead (default: 4)"),
-                                Option.value("--unit", "<unit>", "days, weeks (default), months or years")),
+                                Option.withValue(
+                                        "--within", "<period>", "The number of units to look ahead (default: 4)"),
+                                Option.withValue("--unit", "<unit>", "days, weeks (default), months or years")),
                 Verb.of(
                                 "check_port_connectivity",
                                 Group.MONITORING,
                                 "Health check that connects to every port of the node",
-                                ListenerVerbs::connect)
-                        .withOptions(Option.value(
+                                ListenerVerbs::checkConnectivity)
+                        .withOptions(Option.withValue(
                                         "--address",
                                         "<address>",
                                         "The host to connect to for listeners on all interfaces")
-                                .or("-a")),
+                                .withAlias("-a")),
                 Verb.of(
                                 "cipher_suites",
                                 Group.MONITORING,
                                 "Lists cipher suites for TLS",
-                                call -> parameters(call, "cipher suites", SSLParameters::getCipherSuites))
+                                invocation ->
+                                        printTlsParameters(invocation, "cipher suites", SSLParameters::getCipherSuites))
                         .withOptions(Option.ignored("--all", ""), Option.ignored("--format", "<format>")),
                 Verb.of(
                         "tls_versions",
                         Group.MONITORING,
                         "Lists TLS versions",
-                        call -> parameters(call, "TLS versions", ListenerVerbs::versions)),
+                        invocation -> printTlsParameters(invocation, "TLS versions", ListenerVerbs::versions)),
                 Verb.of(
                         "suspend_listeners",
                         Group.OPERATIONS,
                         "Suspends the AMQP listeners. Existing connections stay open",
-                        call -> change(call, "suspend", "no longer accept client connections!")),
+                        invocation ->
+                                changeListenerState(invocation, "suspend", "no longer accept client connections!")),
                 Verb.of(
                         "resume_listeners",
                         Group.OPERATIONS,
                         "Resumes the AMQP listeners",
-                        call -> change(call, "resume", "now accept client connections")));
+                        invocation -> changeListenerState(invocation, "resume", "now accept client connections")));
     }
 
-    private static void change(Invocation call, String action, String effect) {
-        ControlClient.accepted(call.client().ask("POST", "/node/listeners/" + action, null));
-        call.say(
-                "Will " + action + " client connection listeners on node " + call.node() + ". The node will " + effect);
+    private static void changeListenerState(Invocation invocation, String action, String effect) {
+        ControlClient.requireOk(invocation.client().request("POST", "/node/listeners/" + action, null));
+        invocation.printInfo("Will " + action + " client connection listeners on node " + invocation.node()
+                + ". The node will " + effect);
     }
 
-    private static void connect(Invocation call) {
-        List<JsonNode> listeners = HealthVerbs.ownListeners(call);
-        call.say("Testing TCP connections to all active listeners on node " + call.node() + " ...");
-        String host =
-                call.options().getOrDefault("address", call.client().address().host());
+    private static void checkConnectivity(Invocation invocation) {
+        List<JsonNode> listeners = HealthVerbs.fetchListeners(invocation);
+        invocation.printInfo("Testing TCP connections to all active listeners on node " + invocation.node() + " ...");
+        String host = invocation
+                .options()
+                .getOrDefault("address", invocation.client().address().host());
         List<JsonNode> failed =
-                listeners.stream().filter(each -> !answers(host, each)).toList();
+                listeners.stream().filter(element -> !canConnect(host, element)).toList();
         if (!failed.isEmpty()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
-                    "Connection to ports of the following listeners on node " + call.node() + " failed: \n"
+                    "Connection to ports of the following listeners on node " + invocation.node() + " failed: \n"
                             + failed.stream()
-                                    .map(each -> ListenerFormatter.text("Interface", each))
+                                    .map(element -> ListenerFormatter.text("Interface", element))
                                     .collect(Collectors.joining("\n")));
         }
-        var json = ValueFormatter.NODES.objectNode().put("node", call.node()).put("result", "ok");
+        var json = ValueFormatter.NODE_FACTORY
+                .objectNode()
+                .put("node", invocation.node())
+                .put("result", "ok");
         var list = json.putArray("listeners");
-        listeners.forEach(each -> list.add(ListenerFormatter.json(each)));
+        listeners.forEach(element -> list.add(ListenerFormatter.json(element)));
         String ports = listeners.stream()
-                .map(each -> ValueFormatter.plain(each.path("port")))
+                .map(element -> ValueFormatter.toPlainText(element.path("port")))
                 .collect(Collectors.joining(", "));
-        call.tell("Successfully connected to ports " + ports + " on node " + call.node() + ".", json);
+        invocation.printResult(
+                "Successfully connected to ports " + ports + " on node " + invocation.node() + ".", json);
     }
 
     /** A listener on all interfaces is tried at the host of the node, any other one at its own address. */
-    private static boolean answers(String host, JsonNode listener) {
-        String own = listener.path("ip_address").asString("");
-        boolean isEverywhere = own.isEmpty() || own.equals("::") || own.equals("0.0.0.0");
+    private static boolean canConnect(String host, JsonNode listener) {
+        String bindAddress = listener.path("ip_address").asString("");
+        boolean isWildcard = bindAddress.isEmpty() || bindAddress.equals("::") || bindAddress.equals("0.0.0.0");
         try (Socket socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(
-                            isEverywhere ? host : own, listener.path("port").asInt(0)),
-                    CONNECT_MILLIS);
+                            isWildcard ? host : bindAddress,
+                            listener.path("port").asInt(0)),
+                    CONNECT_TIMEOUT_MILLIS);
             return true;
         } catch (IOException e) {
             return false;
         }
     }
 
-    private static List<JsonNode> expiring(Invocation call, String path) {
-        NodeResponse answer = call.client().ask("GET", path, null);
-        if (answer.status() != 503 || !answer.body().has("expired")) {
-            ControlClient.accepted(answer);
+    private static List<JsonNode> fetchExpiringCertificates(Invocation invocation, String path) {
+        NodeResponse response = invocation.client().request("GET", path, null);
+        if (response.status() != 503 || !response.body().has("expired")) {
+            ControlClient.requireOk(response);
         }
-        return new ArrayList<>(answer.body().path("expired").values());
+        return new ArrayList<>(response.body().path("expired").values());
     }
 
-    private static String line(JsonNode certificate) {
+    private static String formatCertificate(JsonNode certificate) {
         return "Interface: " + certificate.path("interface").asString("") + ", port: "
-                + ValueFormatter.plain(certificate.path("port"))
+                + ValueFormatter.toPlainText(certificate.path("port"))
                 + ", file: " + certificate.path("certfile").asString("") + ", expires on: "
                 + certificate.path("certfile_expires_on").asString("");
     }
 
-    private static void certificates(Invocation call) {
-        List<JsonNode> all = expiring(call, EVER);
-        call.say("Certificates of node " + call.node() + " ...");
-        if (call.isJson()) {
-            var json = ValueFormatter.NODES.arrayNode();
-            all.forEach(json::add);
-            call.print(json);
+    private static void certificates(Invocation invocation) {
+        List<JsonNode> certificates = fetchExpiringCertificates(invocation, ALL_CERTIFICATES_PATH);
+        invocation.printInfo("Certificates of node " + invocation.node() + " ...");
+        if (invocation.isJson()) {
+            var json = ValueFormatter.NODE_FACTORY.arrayNode();
+            certificates.forEach(json::add);
+            invocation.print(json);
             return;
         }
-        call.print(
-                all.isEmpty() ? "(none)" : all.stream().map(ListenerVerbs::line).collect(Collectors.joining("\n")));
+        invocation.print(
+                certificates.isEmpty()
+                        ? "(none)"
+                        : certificates.stream()
+                                .map(ListenerVerbs::formatCertificate)
+                                .collect(Collectors.joining("\n")));
     }
 
-    private static void checkExpiration(Invocation call) {
-        String within = call.options().getOrDefault("within", "4");
-        String unit = call.options().getOrDefault("unit", "weeks");
+    private static void checkExpiration(Invocation invocation) {
+        String within = invocation.options().getOrDefault("within", "4");
+        String unit = invocation.options().getOrDefault("unit", "weeks");
         if (!within.matches("[0-9]{1,5}")
                 || !List.of("days", "weeks", "months", "years").contains(unit.toLowerCase(Locale.ROOT))) {
             throw UsageException.badArgument("--within must be a number, and --unit one of days, weeks, months, years");
         }
-        List<JsonNode> expiring = expiring(
-                call,
+        List<JsonNode> expiring = fetchExpiringCertificates(
+                invocation,
                 PercentEncoding.path(
                         "health", "checks", "certificate-expiration", within, unit.toLowerCase(Locale.ROOT)));
-        call.say("Checking certificate expiration on node " + call.node() + " ...");
+        invocation.printInfo("Checking certificate expiration on node " + invocation.node() + " ...");
         String period = within + " " + (within.equals("1") ? unit.substring(0, unit.length() - 1) : unit);
         if (!expiring.isEmpty()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
                     "These certificates expire within " + period + ":\n"
-                            + expiring.stream().map(ListenerVerbs::line).collect(Collectors.joining("\n")));
+                            + expiring.stream()
+                                    .map(ListenerVerbs::formatCertificate)
+                                    .collect(Collectors.joining("\n")));
         }
-        call.tell(
+        invocation.printResult(
                 "No certificates are expiring within " + period + ".",
-                ValueFormatter.NODES.objectNode().put("result", "ok"));
+                ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok"));
     }
 
     /** Reads a list from the TLS settings of this Java, which nodes have, too. */
     @FunctionalInterface
     private interface TlsParameterExtractor {
-        String[] of(SSLParameters parameters);
+        String[] extract(SSLParameters parameters);
     }
 
     private static String[] versions(SSLParameters parameters) {
@@ -190,19 +205,19 @@ final class ListenerVerbs {
                 .toArray(String[]::new);
     }
 
-    private static void parameters(Invocation call, String what, TlsParameterExtractor part) {
+    private static void printTlsParameters(Invocation invocation, String label, TlsParameterExtractor extractor) {
         List<String> names;
         try {
-            names = List.of(part.of(SSLContext.getDefault().getDefaultSSLParameters()));
+            names = List.of(extractor.extract(SSLContext.getDefault().getDefaultSSLParameters()));
         } catch (NoSuchAlgorithmException e) {
             throw CtlException.error(CtlException.SOFTWARE, "This Java has no TLS: " + e.getMessage());
         }
-        call.say("Listing all " + what + " supported by the runtime...");
-        if (call.isJson()) {
-            String key = what.substring(what.indexOf(' ') + 1);
-            call.print(ValueFormatter.NODES.objectNode().set(key, ValueFormatter.of(names)));
+        invocation.printInfo("Listing all " + label + " supported by the runtime...");
+        if (invocation.isJson()) {
+            String key = label.substring(label.indexOf(' ') + 1);
+            invocation.print(ValueFormatter.NODE_FACTORY.objectNode().set(key, ValueFormatter.toNode(names)));
             return;
         }
-        names.forEach(call::print);
+        names.forEach(invocation::print);
     }
 }

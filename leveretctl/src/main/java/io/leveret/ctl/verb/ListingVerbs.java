@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 /** Commands that list queues, exchanges, bindings, connections, channels and consumers. */
 public final class ListingVerbs {
     /** After this time the cluster has given up a silent node, and its queues have failed over or are down. */
-    private static final int FIGURES_SECONDS_MAX = 15;
+    private static final int MAX_STATS_WAIT_SECONDS = 15;
 
     private static final Set<String> QUEUE_COLUMNS = Set.of(
             "arguments",
@@ -138,10 +138,10 @@ public final class ListingVerbs {
 
     static List<Verb> all() {
         return List.of(
-                Verb.of("list_bindings", Group.MONITORING, "Lists all bindings on a vhost", ListingVerbs::bindings)
+                Verb.of("list_bindings", Group.MONITORING, "Lists all bindings on a vhost", ListingVerbs::listBindings)
                         .withColumns(BINDING_COLUMNS)
                         .withOptions(Option.VHOST),
-                Verb.of("list_channels", Group.MONITORING, "Lists all channels in the node", ListingVerbs::channels)
+                Verb.of("list_channels", Group.MONITORING, "Lists all channels in the node", ListingVerbs::listChannels)
                         .withColumns(CHANNEL_COLUMNS),
                 Verb.of("list_connections", Group.MONITORING, "Lists client connections", ListingVerbs::connections)
                         .withColumns(CONNECTION_COLUMNS),
@@ -149,12 +149,16 @@ public final class ListingVerbs {
                                 "list_stomp_connections",
                                 Group.MONITORING,
                                 "Lists STOMP connections",
-                                ListingVerbs::stompConnections)
+                                ListingVerbs::listStompConnections)
                         .withColumns(CONNECTION_COLUMNS),
-                Verb.of("list_consumers", Group.MONITORING, "Lists all consumers for a vhost", ListingVerbs::consumers)
+                Verb.of(
+                                "list_consumers",
+                                Group.MONITORING,
+                                "Lists all consumers for a vhost",
+                                ListingVerbs::listConsumers)
                         .withColumns(CONSUMER_COLUMNS)
                         .withOptions(Option.VHOST),
-                Verb.of("list_exchanges", Group.MONITORING, "Lists exchanges", ListingVerbs::exchanges)
+                Verb.of("list_exchanges", Group.MONITORING, "Lists exchanges", ListingVerbs::listExchanges)
                         .withColumns(EXCHANGE_COLUMNS)
                         .withOptions(Option.VHOST),
                 Verb.of("list_queues", Group.MONITORING, "Lists queues and their properties", ListingVerbs::queues)
@@ -171,7 +175,7 @@ public final class ListingVerbs {
                                 "list_unresponsive_queues",
                                 Group.MONITORING,
                                 "Tests queues to respond within timeout. Lists those which did not respond",
-                                ListingVerbs::unresponsive)
+                                ListingVerbs::listUnresponsiveQueues)
                         .withColumns(QUEUE_COLUMNS)
                         .withOptions(
                                 Option.VHOST,
@@ -179,62 +183,68 @@ public final class ListingVerbs {
                                 Option.ignored("--queue-timeout", "<milliseconds>")));
     }
 
-    private static void rows(
-            Invocation call, List<String> columns, JsonNode views, BiFunction<JsonNode, String, JsonNode> value) {
-        Listing listing = new Listing(call, columns);
+    private static void printRows(
+            Invocation invocation,
+            List<String> columns,
+            JsonNode views,
+            BiFunction<JsonNode, String, JsonNode> cellValue) {
+        Listing listing = new Listing(invocation, columns);
         for (JsonNode view : views) {
             Map<String, JsonNode> row = new HashMap<>();
-            columns.forEach(column -> row.put(column, value.apply(view, column)));
+            columns.forEach(column -> row.put(column, cellValue.apply(view, column)));
             listing.add(row);
         }
         listing.printStream();
     }
 
     /** The list. It is empty for a vhost that does not exist, as in rabbitmqctl. */
-    private static JsonNode ofVhost(Invocation call, String kind) {
-        ControlClient.NodeResponse answer = call.client()
-                .ask(
+    private static JsonNode fetchForVhost(Invocation invocation, String kind) {
+        ControlClient.NodeResponse response = invocation
+                .client()
+                .request(
                         "GET",
-                        PercentEncoding.path(kind, call.vhost()) + (call.has("internal") ? "?internal=true" : ""),
+                        PercentEncoding.path(kind, invocation.vhost())
+                                + (invocation.has("internal") ? "?internal=true" : ""),
                         null);
-        return answer.isMissing()
-                ? ValueFormatter.NODES.arrayNode()
-                : ControlClient.accepted(answer).body();
+        return response.isMissing()
+                ? ValueFormatter.NODE_FACTORY.arrayNode()
+                : ControlClient.requireOk(response).body();
     }
 
-    private static void queues(Invocation call) {
-        List<String> columns = Listing.columns(call, List.of("name", "messages"), QUEUE_COLUMNS);
-        Predicate<JsonNode> isShown = queue -> {
-            boolean isAny = call.has("online") == call.has("offline");
-            return (isAny || (isUp(queue) == call.has("online")))
-                    && (!call.has("local") || queue.path("node").asString("").equals(call.node()));
+    private static void queues(Invocation invocation) {
+        List<String> columns = Listing.requestedColumns(invocation, List.of("name", "messages"), QUEUE_COLUMNS);
+        Predicate<JsonNode> filter = queue -> {
+            boolean includesAllStates = invocation.has("online") == invocation.has("offline");
+            return (includesAllStates || (isUp(queue) == invocation.has("online")))
+                    && (!invocation.has("local")
+                            || queue.path("node").asString("").equals(invocation.node()));
         };
         // A paused node cannot ask the others, so it lists what it knows.
-        Predicate<JsonNode> lacksFigures = queues -> columns.stream().anyMatch(ListingVerbs::isFigure)
+        Predicate<JsonNode> lacksStats = queues -> columns.stream().anyMatch(ListingVerbs::isStatsColumn)
                 && queues.values().stream().anyMatch(ListingVerbs::isUnresponsive)
-                && !call.client().state().equals("paused");
-        int seconds = Await.seconds(call, FIGURES_SECONDS_MAX);
-        JsonNode shown = Await.result(
-                seconds < 0 ? FIGURES_SECONDS_MAX : Math.min(seconds, FIGURES_SECONDS_MAX),
-                () -> queues(call, isShown),
-                lacksFigures.negate());
-        call.say("Timeout: " + call.options().getOrDefault("timeout", "60") + ".0 seconds ...");
-        call.say("Listing queues for vhost " + call.vhost() + " ...");
-        rows(call, columns, shown, ListingVerbs::queueValue);
-        if (lacksFigures.test(shown)) {
+                && !invocation.client().state().equals("paused");
+        int seconds = Await.timeoutSeconds(invocation, MAX_STATS_WAIT_SECONDS);
+        JsonNode matchingQueues = Await.retry(
+                seconds < 0 ? MAX_STATS_WAIT_SECONDS : Math.min(seconds, MAX_STATS_WAIT_SECONDS),
+                () -> queues(invocation, filter),
+                lacksStats.negate());
+        invocation.printInfo("Timeout: " + invocation.options().getOrDefault("timeout", "60") + ".0 seconds ...");
+        invocation.printInfo("Listing queues for vhost " + invocation.vhost() + " ...");
+        printRows(invocation, columns, matchingQueues, ListingVerbs::queueValue);
+        if (lacksStats.test(matchingQueues)) {
             throw CtlException.error(
                     CtlException.TIMED_OUT,
                     "Some queues did not respond, so their columns are empty. See list_unresponsive_queues");
         }
     }
 
-    private static JsonNode queues(Invocation call, Predicate<JsonNode> isShown) {
-        var shown = ValueFormatter.NODES.arrayNode();
-        ofVhost(call, "queues").values().stream().filter(isShown).forEach(shown::add);
-        return shown;
+    private static JsonNode queues(Invocation invocation, Predicate<JsonNode> filter) {
+        var matchingQueues = ValueFormatter.NODE_FACTORY.arrayNode();
+        fetchForVhost(invocation, "queues").values().stream().filter(filter).forEach(matchingQueues::add);
+        return matchingQueues;
     }
 
-    private static boolean isFigure(String column) {
+    private static boolean isStatsColumn(String column) {
         return column.startsWith("message") || column.startsWith("consumer") || column.equals("memory");
     }
 
@@ -248,31 +258,31 @@ public final class ListingVerbs {
         return !state.equals("down") && !state.equals("stopped");
     }
 
-    private static void unresponsive(Invocation call) {
-        List<String> columns = Listing.columns(call, List.of("name"), QUEUE_COLUMNS);
-        JsonNode shown = queues(call, ListingVerbs::isUnresponsive);
-        call.say("Listing unresponsive queues for vhost " + call.vhost() + " ...");
-        rows(call, columns, shown, ListingVerbs::queueValue);
+    private static void listUnresponsiveQueues(Invocation invocation) {
+        List<String> columns = Listing.requestedColumns(invocation, List.of("name"), QUEUE_COLUMNS);
+        JsonNode matchingQueues = queues(invocation, ListingVerbs::isUnresponsive);
+        invocation.printInfo("Listing unresponsive queues for vhost " + invocation.vhost() + " ...");
+        printRows(invocation, columns, matchingQueues, ListingVerbs::queueValue);
     }
 
     private static JsonNode queueValue(JsonNode queue, String column) {
         String leader = queue.path("node").asString("");
         return switch (column) {
-            case "pid" -> ValueFormatter.of(leader.isEmpty() ? "" : Pids.ofQueue(queue, leader));
+            case "pid" -> ValueFormatter.toNode(leader.isEmpty() ? "" : Pids.ofQueue(queue, leader));
             case "slave_pids", "mirror_pids" -> pids(queue, queue.path("slave_nodes"));
             case "synchronised_slave_pids", "synchronised_mirror_pids" ->
                 pids(queue, queue.path("synchronised_slave_nodes"));
             case "owner_pid" ->
                 queue.has("owner_pid_details")
-                        ? ValueFormatter.of(Pids.ofChannel(
+                        ? ValueFormatter.toNode(Pids.ofChannel(
                                 leader,
                                 queue.path("owner_pid_details").path("name").asString("")))
-                        : ValueFormatter.of("");
+                        : ValueFormatter.toNode("");
             case "policy", "operator_policy" -> queue.path(column);
-            case "disk_reads", "disk_writes" -> ValueFormatter.of(0);
-            case "fault" -> ValueFormatter.of(faults(queue));
+            case "disk_reads", "disk_writes" -> ValueFormatter.toNode(0);
+            case "fault" -> ValueFormatter.toNode(describeReplicaProblems(queue));
             case "state" ->
-                ValueFormatter.of(
+                ValueFormatter.toNode(
                         queue.path("state").asString("").equals("idle")
                                 ? "running"
                                 : queue.path("state").asString(""));
@@ -281,7 +291,7 @@ public final class ListingVerbs {
     }
 
     /** What is wrong with copies of the queue. Leveret's own column. */
-    private static String faults(JsonNode queue) {
+    private static String describeReplicaProblems(JsonNode queue) {
         return queue.path("replication").path("replicas").values().stream()
                 .filter(replica -> replica.has("reason") && !replica.has("sync"))
                 .map(replica -> replica.path("reason").asString(""))
@@ -290,77 +300,80 @@ public final class ListingVerbs {
 
     private static JsonNode pids(JsonNode queue, JsonNode nodes) {
         if (!nodes.isArray()) {
-            return ValueFormatter.of("");
+            return ValueFormatter.toNode("");
         }
-        return ValueFormatter.of(nodes.values().stream()
+        return ValueFormatter.toNode(nodes.values().stream()
                 .map(node -> Pids.ofQueue(queue, node.asString("")))
                 .toList());
     }
 
-    private static void exchanges(Invocation call) {
-        List<String> columns = Listing.columns(call, List.of("name", "type"), EXCHANGE_COLUMNS);
-        JsonNode exchanges = ofVhost(call, "exchanges");
-        call.say("Listing exchanges for vhost " + call.vhost() + " ...");
-        rows(call, columns, exchanges, JsonNode::path);
+    private static void listExchanges(Invocation invocation) {
+        List<String> columns = Listing.requestedColumns(invocation, List.of("name", "type"), EXCHANGE_COLUMNS);
+        JsonNode exchanges = fetchForVhost(invocation, "exchanges");
+        invocation.printInfo("Listing exchanges for vhost " + invocation.vhost() + " ...");
+        printRows(invocation, columns, exchanges, JsonNode::path);
     }
 
-    private static void bindings(Invocation call) {
-        List<String> columns = Listing.columns(call, BINDING_COLUMNS, Set.copyOf(BINDING_COLUMNS));
-        JsonNode bindings = ofVhost(call, "bindings");
-        call.say("Listing bindings for vhost " + call.vhost() + "...");
-        rows(call, columns, bindings, (binding, column) -> switch (column) {
+    private static void listBindings(Invocation invocation) {
+        List<String> columns = Listing.requestedColumns(invocation, BINDING_COLUMNS, Set.copyOf(BINDING_COLUMNS));
+        JsonNode bindings = fetchForVhost(invocation, "bindings");
+        invocation.printInfo("Listing bindings for vhost " + invocation.vhost() + "...");
+        printRows(invocation, columns, bindings, (binding, column) -> switch (column) {
             case "source_name" -> binding.path("source");
-            case "source_kind" -> ValueFormatter.of("exchange");
+            case "source_kind" -> ValueFormatter.toNode("exchange");
             case "destination_name" -> binding.path("destination");
             case "destination_kind" -> binding.path("destination_type");
             default -> binding.path(column);
         });
     }
 
-    private static void connections(Invocation call) {
-        List<String> columns =
-                Listing.columns(call, List.of("user", "peer_host", "peer_port", "state"), CONNECTION_COLUMNS);
-        JsonNode all = call.client().get("/connections");
-        call.say("Listing connections ...");
-        connections(call, columns, all);
+    private static void connections(Invocation invocation) {
+        List<String> columns = Listing.requestedColumns(
+                invocation, List.of("user", "peer_host", "peer_port", "state"), CONNECTION_COLUMNS);
+        JsonNode all = invocation.client().get("/connections");
+        invocation.printInfo("Listing connections ...");
+        connections(invocation, columns, all);
     }
 
-    private static void stompConnections(Invocation call) {
-        List<String> columns = Listing.columns(call, List.of("name", "protocol"), CONNECTION_COLUMNS);
-        var stomp = ValueFormatter.NODES.arrayNode();
-        call.client().get("/connections").values().stream()
-                .filter(each -> protocol(each).contains("STOMP"))
-                .forEach(stomp::add);
-        call.say("Listing STOMP connections ...");
-        connections(call, columns, stomp);
+    private static void listStompConnections(Invocation invocation) {
+        List<String> columns = Listing.requestedColumns(invocation, List.of("name", "protocol"), CONNECTION_COLUMNS);
+        var stompConnections = ValueFormatter.NODE_FACTORY.arrayNode();
+        invocation.client().get("/connections").values().stream()
+                .filter(element -> protocol(element).contains("STOMP"))
+                .forEach(stompConnections::add);
+        invocation.printInfo("Listing STOMP connections ...");
+        connections(invocation, columns, stompConnections);
     }
 
     /** As a term of Erlang: {@code {0,9,1}} for AMQP, or one such as {@code {'STOMP',{1,2}}}. */
     private static String protocol(JsonNode connection) {
-        String words = connection.path("protocol").asString("");
-        return words.contains("STOMP") ? words.replaceFirst("(.*) ([0-9])\\.([0-9])", "{'$1',{$2,$3}}") : "{0,9,1}";
+        String protocolName = connection.path("protocol").asString("");
+        return protocolName.contains("STOMP")
+                ? protocolName.replaceFirst("(.*) ([0-9])\\.([0-9])", "{'$1',{$2,$3}}")
+                : "{0,9,1}";
     }
 
-    private static void connections(Invocation call, List<String> columns, JsonNode connections) {
-        rows(call, columns, connections, (connection, column) -> switch (column) {
-            case "pid" -> ValueFormatter.of(Pids.ofConnection(connection));
-            case "protocol" -> ValueFormatter.of(protocol(connection));
+    private static void connections(Invocation invocation, List<String> columns, JsonNode connections) {
+        printRows(invocation, columns, connections, (connection, column) -> switch (column) {
+            case "pid" -> ValueFormatter.toNode(Pids.ofConnection(connection));
+            case "protocol" -> ValueFormatter.toNode(protocol(connection));
             default -> connection.path(column);
         });
     }
 
-    private static void channels(Invocation call) {
-        List<String> columns = Listing.columns(
-                call, List.of("pid", "user", "consumer_count", "messages_unacknowledged"), CHANNEL_COLUMNS);
-        JsonNode channels = call.client().get("/channels");
-        call.say("Listing channels ...");
-        rows(call, columns, channels, (channel, column) -> {
+    private static void listChannels(Invocation invocation) {
+        List<String> columns = Listing.requestedColumns(
+                invocation, List.of("pid", "user", "consumer_count", "messages_unacknowledged"), CHANNEL_COLUMNS);
+        JsonNode channels = invocation.client().get("/channels");
+        invocation.printInfo("Listing channels ...");
+        printRows(invocation, columns, channels, (channel, column) -> {
             String node = channel.path("node").asString("");
             return switch (column) {
                 case "pid" ->
-                    ValueFormatter.of(Pids.ofChannel(node, channel.path("name").asString("")));
+                    ValueFormatter.toNode(
+                            Pids.ofChannel(node, channel.path("name").asString("")));
                 case "connection" ->
-                    ValueFormatter.of(Pids.ofChannel(
+                    ValueFormatter.toNode(Pids.ofChannel(
                             node,
                             channel.path("connection_details").path("name").asString("")));
                 default -> channel.path(column);
@@ -368,9 +381,9 @@ public final class ListingVerbs {
         });
     }
 
-    private static void consumers(Invocation call) {
-        List<String> columns = Listing.columns(
-                call,
+    private static void listConsumers(Invocation invocation) {
+        List<String> columns = Listing.requestedColumns(
+                invocation,
                 List.of(
                         "queue_name",
                         "channel_pid",
@@ -380,12 +393,12 @@ public final class ListingVerbs {
                         "active",
                         "arguments"),
                 CONSUMER_COLUMNS);
-        JsonNode consumers = ofVhost(call, "consumers");
-        call.say("Listing consumers in vhost " + call.vhost() + " ...");
-        rows(call, columns, consumers, (consumer, column) -> switch (column) {
+        JsonNode consumers = fetchForVhost(invocation, "consumers");
+        invocation.printInfo("Listing consumers in vhost " + invocation.vhost() + " ...");
+        printRows(invocation, columns, consumers, (consumer, column) -> switch (column) {
             case "queue_name" -> consumer.path("queue").path("name");
             case "channel_pid" ->
-                ValueFormatter.of(Pids.ofChannel(
+                ValueFormatter.toNode(Pids.ofChannel(
                         consumer.path("channel_details").path("node").asString(""),
                         consumer.path("channel_details").path("name").asString("")));
             default -> consumer.path(column);

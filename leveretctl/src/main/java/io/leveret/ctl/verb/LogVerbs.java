@@ -19,22 +19,22 @@ import tools.jackson.databind.JsonNode;
 public final class LogVerbs {
     public static final List<String> LEVELS = List.of("debug", "info", "warning", "error", "critical", "none");
 
-    private static final Map<String, String> NAMES_OF_NODE =
+    private static final Map<String, String> NODE_LEVEL_NAMES =
             Map.of("warning", "warn", "critical", "error", "none", "off");
-    private static final int LINES = 50;
-    private static final Option DURATION = Option.value(
+    private static final int DEFAULT_LINES = 50;
+    private static final Option DURATION = Option.withValue(
                     "--duration", "<seconds>", "How long to stream (default: infinity)")
-            .or("-d");
+            .withAlias("-d");
 
     private LogVerbs() {}
 
     static List<Verb> all() {
         return List.of(
-                Verb.of("log_location", Group.LOGS, "Displays the location of the node's log", LogVerbs::location)
-                        .withOptions(Option.ignored("--all", "").or("-a")),
+                Verb.of("log_location", Group.LOGS, "Displays the location of the node's log", LogVerbs::printLocation)
+                        .withOptions(Option.ignored("--all", "").withAlias("-a")),
                 Verb.of("log_tail", Group.LOGS, "Prints the last lines of the log", LogVerbs::tail)
-                        .withOptions(Option.value("--number", "<number>", "The number of lines (default: 50)")
-                                .or("-N")),
+                        .withOptions(Option.withValue("--number", "<number>", "The number of lines (default: 50)")
+                                .withAlias("-N")),
                 Verb.of(
                                 "log_tail_stream",
                                 Group.LOGS,
@@ -52,107 +52,115 @@ public final class LogVerbs {
                                 "consume_event_stream",
                                 Group.LOGS,
                                 "Streams the internal events of a node as JSON lines",
-                                LogVerbs::events)
+                                LogVerbs::streamEvents)
                         .withOptions(
                                 DURATION,
-                                Option.value(
+                                Option.withValue(
                                         "--pattern",
                                         "<pattern>",
                                         "Prints only the events whose type matches this regular expression")));
     }
 
-    private static void location(Invocation call) {
-        String place = call.client().get("/node/runtime").path("log").asString("");
-        call.say("Log file location(s) on node " + call.node() + " ...");
-        call.tell(
-                place,
-                ValueFormatter.NODES
+    private static void printLocation(Invocation invocation) {
+        String location = invocation.client().get("/node/runtime").path("log").asString("");
+        invocation.printInfo("Log file location(s) on node " + invocation.node() + " ...");
+        invocation.printResult(
+                location,
+                ValueFormatter.NODE_FACTORY
                         .objectNode()
                         .put("result", "ok")
-                        .put("value", place)
-                        .put("node_name", call.node())
-                        .set("paths", ValueFormatter.of(List.of(place))));
+                        .put("value", location)
+                        .put("node_name", invocation.node())
+                        .set("paths", ValueFormatter.toNode(List.of(location))));
     }
 
-    private static void tail(Invocation call) {
-        int count = call.positive("number", LINES);
-        JsonNode slice = call.client().get("/node/log?last=" + count);
-        call.say("Last " + count + " log lines on node " + call.node() + " ...");
-        if (call.isJson()) {
-            call.print(slice.path("items"));
+    private static void tail(Invocation invocation) {
+        int count = invocation.positiveIntOption("number", DEFAULT_LINES);
+        JsonNode slice = invocation.client().get("/node/log?last=" + count);
+        invocation.printInfo("Last " + count + " log lines on node " + invocation.node() + " ...");
+        if (invocation.isJson()) {
+            invocation.print(slice.path("items"));
             return;
         }
         if (slice.path("missed").asLong(0) > 0) {
-            call.say("(the node has no earlier lines in memory; 'log_location' shows the log file)");
+            invocation.printInfo("(the node has no earlier lines in memory; 'log_location' shows the log file)");
         }
-        slice.path("items").forEach(line -> call.print(line.asString("")));
+        slice.path("items").forEach(line -> invocation.print(line.asString("")));
     }
 
-    private static void stream(Invocation call) {
-        follow(call, "/node/log", () -> call.say("Streaming logs from node " + call.node() + " ..."), slice -> {
-            long missed = slice.path("missed").asLong(0);
-            if (missed > 0) {
-                String note = "(" + missed + " lines skipped: the log is written faster than it can be streamed)";
-                call.tell(note, ValueFormatter.of(note));
-            }
-            slice.path("items").forEach(line -> call.tell(line.asString(""), line));
-        });
+    private static void stream(Invocation invocation) {
+        follow(
+                invocation,
+                "/node/log",
+                () -> invocation.printInfo("Streaming logs from node " + invocation.node() + " ..."),
+                slice -> {
+                    long missed = slice.path("missed").asLong(0);
+                    if (missed > 0) {
+                        String notice =
+                                "(" + missed + " lines skipped: the log is written faster than it can be streamed)";
+                        invocation.printResult(notice, ValueFormatter.toNode(notice));
+                    }
+                    slice.path("items").forEach(line -> invocation.printResult(line.asString(""), line));
+                });
     }
 
-    private static void events(Invocation call) {
-        NamePattern wanted = new NamePattern("--pattern", call.options().getOrDefault("pattern", ""));
-        follow(call, "/node/events", () -> {}, slice -> {
+    private static void streamEvents(Invocation invocation) {
+        NamePattern pattern = new NamePattern("--pattern", invocation.options().getOrDefault("pattern", ""));
+        follow(invocation, "/node/events", () -> {}, slice -> {
             if (slice.path("missed").asLong(0) > 0) {
-                call.print(ValueFormatter.NODES
+                invocation.print(ValueFormatter.NODE_FACTORY
                         .objectNode()
                         .put("event", "events_missed")
                         .set("count", slice.path("missed")));
             }
             slice.path("items").values().stream()
-                    .filter(event -> wanted.test(event.path("event").asString("")))
-                    .forEach(event -> call.print(event));
+                    .filter(event -> pattern.test(event.path("event").asString("")))
+                    .forEach(event -> invocation.print(event));
         });
     }
 
     /**
      * Asks for what is new, until the time is over or nobody reads the output any more.
      *
-     * @param begun runs when all that follows will be seen
+     * @param onStarted runs when all that follows will be seen
      */
-    private static void follow(Invocation call, String path, Runnable begun, Consumer<JsonNode> slices) {
-        int seconds = "infinity".equals(call.option("duration"))
+    private static void follow(
+            Invocation invocation, String path, Runnable onStarted, Consumer<JsonNode> sliceHandler) {
+        int seconds = "infinity".equals(invocation.option("duration"))
                 ? Integer.MAX_VALUE
-                : call.positive("duration", Integer.MAX_VALUE);
-        AtomicLong next = new AtomicLong(call.client().get(path).path("next").asLong(0));
-        begun.run();
+                : invocation.positiveIntOption("duration", Integer.MAX_VALUE);
+        AtomicLong next =
+                new AtomicLong(invocation.client().get(path).path("next").asLong(0));
+        onStarted.run();
         Await.until(seconds, () -> {
-            JsonNode slice = call.client().get(path + "?from=" + next);
+            JsonNode slice = invocation.client().get(path + "?from=" + next);
             next.set(slice.path("next").asLong(0));
-            slices.accept(slice);
-            return call.out().checkError();
+            sliceHandler.accept(slice);
+            return invocation.out().checkError();
         });
     }
 
-    private static void rotate(Invocation call) {
-        JsonNode answer = ControlClient.accepted(call.client().ask("POST", "/node/log/rotate", null))
+    private static void rotate(Invocation invocation) {
+        JsonNode response = ControlClient.requireOk(invocation.client().request("POST", "/node/log/rotate", null))
                 .body();
-        call.say("Rotating logs for node " + call.node() + " ...");
-        if (!answer.path("rotated").asBoolean(false)) {
-            call.tell(
+        invocation.printInfo("Rotating logs for node " + invocation.node() + " ...");
+        if (!response.path("rotated").asBoolean(false)) {
+            invocation.printResult(
                     "This has no effect, because the node logs to standard output. Set LEVERET_LOG_FILE to log to a file",
-                    answer);
+                    response);
         }
     }
 
-    private static void setLevel(Invocation call) {
-        String level = call.argument(0);
-        if (!LEVELS.contains(level) && !NAMES_OF_NODE.containsValue(level)) {
+    private static void setLevel(Invocation invocation) {
+        String level = invocation.argument(0);
+        if (!LEVELS.contains(level) && !NODE_LEVEL_NAMES.containsValue(level)) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
                     "level " + level + " is not supported. Try one of " + String.join(", ", LEVELS));
         }
-        ControlClient.accepted(
-                call.client().ask("PUT", "/node/log/level", Map.of("level", NAMES_OF_NODE.getOrDefault(level, level))));
-        call.say("Setting log level to \"" + level + "\" ...");
+        ControlClient.requireOk(invocation
+                .client()
+                .request("PUT", "/node/log/level", Map.of("level", NODE_LEVEL_NAMES.getOrDefault(level, level))));
+        invocation.printInfo("Setting log level to \"" + level + "\" ...");
     }
 }

@@ -12,9 +12,9 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands for the counts of authentication attempts. */
 final class LoginVerbs {
-    private static final List<String> COUNTS =
+    private static final List<String> COLUMNS =
             List.of("protocol", "auth_attempts", "auth_attempts_failed", "auth_attempts_succeeded");
-    private static final List<String> COUNTS_BY_SOURCE = List.of(
+    private static final List<String> COLUMNS_BY_SOURCE = List.of(
             "remote_address",
             "username",
             "protocol",
@@ -41,35 +41,38 @@ final class LoginVerbs {
                         "enable_auth_attempt_source_tracking",
                         Group.MONITORING,
                         "Counts authentication attempts by user and remote address (default)",
-                        call -> track(call, "PUT", "Enabling")),
+                        invocation -> setSourceTracking(invocation, "PUT", "Enabling")),
                 Verb.of(
                         "disable_auth_attempt_source_tracking",
                         Group.MONITORING,
                         "Counts authentication attempts by protocol only",
-                        call -> track(call, "DELETE", "Disabling")));
+                        invocation -> setSourceTracking(invocation, "DELETE", "Disabling")));
     }
 
-    private static void track(Invocation call, String method, String doing) {
-        ControlClient.accepted(call.client().ask(method, "/node/login-sources", null));
-        call.say(doing + " authentication attempt source tracking ...");
+    private static void setSourceTracking(Invocation invocation, String method, String progressVerb) {
+        ControlClient.requireOk(invocation.client().request(method, "/node/login-sources", null));
+        invocation.printInfo(progressVerb + " authentication attempt source tracking ...");
     }
 
-    private static void list(Invocation call) {
-        boolean isBySource = call.has("by-source");
-        String path = PercentEncoding.path("auth", "attempts", call.node());
-        JsonNode rows = call.client().get(isBySource ? path + "/source" : path);
+    private static void list(Invocation invocation) {
+        boolean isBySource = invocation.has("by-source");
+        String path = PercentEncoding.path("auth", "attempts", invocation.node());
+        JsonNode rows = invocation.client().get(isBySource ? path + "/source" : path);
         // Scripts expect this line break.
-        call.say("Listing authentication\n attempts for node \"" + call.node() + "\" ...");
+        invocation.printInfo("Listing authentication\n attempts for node \"" + invocation.node() + "\" ...");
         if (rows.isEmpty()) {
-            call.conclude("Node " + call.node() + " reported no authentication attempt stats");
+            invocation.printOutcome("Node " + invocation.node() + " reported no authentication attempt stats");
             return;
         }
-        new Listing(call, isBySource ? COUNTS_BY_SOURCE : COUNTS).addAll(rows).printList();
+        new Listing(invocation, isBySource ? COLUMNS_BY_SOURCE : COLUMNS)
+                .addAll(rows)
+                .printList();
     }
 
-    private static void resetAttempts(Invocation call) {
-        ControlClient.accepted(
-                call.client().ask("DELETE", PercentEncoding.path("auth", "attempts", call.node()), null));
-        call.say("Reset auth attempt metrics on node " + call.node() + " ...");
+    private static void resetAttempts(Invocation invocation) {
+        ControlClient.requireOk(invocation
+                .client()
+                .request("DELETE", PercentEncoding.path("auth", "attempts", invocation.node()), null));
+        invocation.printInfo("Reset auth attempt metrics on node " + invocation.node() + " ...");
     }
 }

@@ -25,87 +25,94 @@ final class MachineVerbs {
                         "command_line_arguments",
                         Group.RUNTIME,
                         "Lists the JVM arguments of the node",
-                        MachineVerbs::arguments),
+                        MachineVerbs::printArguments),
                 Verb.of(
                         "os_env",
                         Group.RUNTIME,
                         "Lists the node's Leveret and RabbitMQ environment variables, without secrets",
-                        MachineVerbs::variables),
+                        MachineVerbs::printEnvironment),
                 Verb.of(
                                 "list_network_interfaces",
                                 Group.RUNTIME,
                                 "Lists the network interfaces of the node",
-                                MachineVerbs::interfaces)
+                                MachineVerbs::printInterfaces)
                         .withOptions(Option.ignored("--offline", "")),
                 Verb.of(
                                 "resolver_info",
                                 Group.RUNTIME,
                                 "Shows how the node resolves host names",
-                                MachineVerbs::resolver)
+                                MachineVerbs::printResolver)
                         .withOptions(Option.ignored("--offline", "")),
                 Verb.of(
                         "erlang_cookie_sources",
                         Group.RUNTIME,
                         "Displays where the CLI finds the cluster secret",
-                        MachineVerbs::secretSource),
+                        MachineVerbs::printSecretSource),
                 Verb.of(
                         "erlang_cookie_hash",
                         Group.RUNTIME,
                         "Prints a hash of the cluster secret, to compare it between machines",
-                        MachineVerbs::secretHash));
+                        MachineVerbs::printSecretHash));
     }
 
-    private static void arguments(Invocation call) {
-        JsonNode arguments = call.client().get("/node/runtime").path("arguments");
-        call.say("Command line arguments of node " + call.node() + " ...");
-        call.tell(arguments.values().stream().map(ValueFormatter::plain).collect(Collectors.joining("\n")), arguments);
+    private static void printArguments(Invocation invocation) {
+        JsonNode arguments = invocation.client().get("/node/runtime").path("arguments");
+        invocation.printInfo("Command line arguments of node " + invocation.node() + " ...");
+        invocation.printResult(
+                arguments.values().stream().map(ValueFormatter::toPlainText).collect(Collectors.joining("\n")),
+                arguments);
     }
 
-    private static void variables(Invocation call) {
-        JsonNode variables = call.client().get("/node/runtime").path("variables");
-        call.say("Listing RabbitMQ-specific environment variables defined on node " + call.node() + "...");
-        call.tell(lines(variables, "="), variables);
+    private static void printEnvironment(Invocation invocation) {
+        JsonNode variables = invocation.client().get("/node/runtime").path("variables");
+        invocation.printInfo(
+                "Listing RabbitMQ-specific environment variables defined on node " + invocation.node() + "...");
+        invocation.printResult(formatLines(variables, "="), variables);
     }
 
-    private static void interfaces(Invocation call) {
-        JsonNode all = call.client().get("/node/interfaces");
-        call.say("Asking node " + call.node() + " to report its network interfaces ...");
-        call.tell(
-                all.properties().stream()
-                        .map(each -> "Interface " + each.getKey() + "\n\n" + lines(each.getValue(), ": "))
+    private static void printInterfaces(Invocation invocation) {
+        JsonNode interfaces = invocation.client().get("/node/interfaces");
+        invocation.printInfo("Asking node " + invocation.node() + " to report its network interfaces ...");
+        invocation.printResult(
+                interfaces.properties().stream()
+                        .map(entry -> "Interface " + entry.getKey() + "\n\n" + formatLines(entry.getValue(), ": "))
                         .collect(Collectors.joining("\n\n")),
-                all);
+                interfaces);
     }
 
-    private static void resolver(Invocation call) {
-        JsonNode resolver = call.client().get("/node/resolver");
-        call.say("Asking node " + call.node() + " for its effective hostname resolver configuration...");
-        call.tell(lines(resolver, ": "), resolver);
+    private static void printResolver(Invocation invocation) {
+        JsonNode resolver = invocation.client().get("/node/resolver");
+        invocation.printInfo(
+                "Asking node " + invocation.node() + " for its effective hostname resolver configuration...");
+        invocation.printResult(formatLines(resolver, ": "), resolver);
     }
 
     /** A line for each member of an object, or for each element if the member is a list. */
-    private static String lines(JsonNode object, String separator) {
+    private static String formatLines(JsonNode object, String separator) {
         List<String> lines = new ArrayList<>();
         for (Map.Entry<String, JsonNode> member : object.properties()) {
             Iterable<JsonNode> values = member.getValue().isArray() ? member.getValue() : List.of(member.getValue());
-            values.forEach(each -> lines.add(member.getKey() + separator + ValueFormatter.plain(each)));
+            values.forEach(element -> lines.add(member.getKey() + separator + ValueFormatter.toPlainText(element)));
         }
         return String.join("\n", lines);
     }
 
-    private static void secretSource(Invocation call) {
-        String source = new ClusterSecret(call.environment(), call.options()).source();
-        call.tell(
+    private static void printSecretSource(Invocation invocation) {
+        String source = new ClusterSecret(invocation.environment(), invocation.options()).describeSource();
+        invocation.printResult(
                 "The cluster secret comes from " + source,
-                ValueFormatter.NODES.objectNode().put("source", source));
+                ValueFormatter.NODE_FACTORY.objectNode().put("source", source));
     }
 
     /** Asks no node, because one with another secret would not answer. */
-    private static void secretHash(Invocation call) {
+    private static void printSecretHash(Invocation invocation) {
         // The plain hash of a long secret is its key for HMAC, so that must not be shown.
-        String marked = "fingerprint of " + new ClusterSecret(call.environment(), call.options()).read();
-        String hash = ControlSignature.digest(marked.getBytes(StandardCharsets.UTF_8));
-        call.say("Hash of the cluster secret that this CLI uses ...");
-        call.tell(hash, ValueFormatter.NODES.objectNode().put("result", "ok").put("value", hash));
+        String prefixedSecret =
+                "fingerprint of " + new ClusterSecret(invocation.environment(), invocation.options()).read();
+        String hash = ControlSignature.digest(prefixedSecret.getBytes(StandardCharsets.UTF_8));
+        invocation.printInfo("Hash of the cluster secret that this CLI uses ...");
+        invocation.printResult(
+                hash,
+                ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok").put("value", hash));
     }
 }

@@ -17,7 +17,8 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands with which a node enters or leaves a cluster: see docs/operating/clustering.md. */
 final class MemberVerbs {
-    private static final String NO_RAM = "The type ram has no effect, because every node keeps its data on disk";
+    private static final String RAM_UNSUPPORTED_MESSAGE =
+            "The type ram has no effect, because every node keeps its data on disk";
     private static final String ALREADY_MEMBER = "The node is already a member of this cluster";
     private static final String NOT_STOPPED =
             "Error: this command requires the 'rabbit' app to be stopped on the target node. "
@@ -29,7 +30,11 @@ final class MemberVerbs {
 
     static List<Verb> all() {
         return List.of(
-                Verb.of("forget_cluster_node", Group.CLUSTER, "Removes a node from the cluster", MemberVerbs::forget)
+                Verb.of(
+                                "forget_cluster_node",
+                                Group.CLUSTER,
+                                "Removes a node from the cluster",
+                                MemberVerbs::forgetClusterNode)
                         .withArguments("<existing_cluster_member_node>")
                         .withOptions(
                                 Option.flag(
@@ -60,13 +65,13 @@ final class MemberVerbs {
                                 "reset",
                                 Group.CLUSTER,
                                 "Leaves the cluster and empties the node. Messages that only it has are set aside, or deleted with --force",
-                                call -> reset(call, "reset", "Resetting"))
+                                invocation -> reset(invocation, "reset", "Resetting"))
                         .withOptions(DISCARD),
                 Verb.of(
                         "force_reset",
                         Group.CLUSTER,
                         "Deletes the node's data without notifying its cluster",
-                        call -> reset(call, "force_reset", "Forcefully resetting")),
+                        invocation -> reset(invocation, "force_reset", "Forcefully resetting")),
                 Verb.of(
                                 "change_cluster_node_type",
                                 Group.CLUSTER,
@@ -76,149 +81,158 @@ final class MemberVerbs {
     }
 
     /** Fails in the words of RabbitMQ while the broker runs. */
-    static void requireStopped(Invocation call) {
-        if (!isStopped(call)) {
+    static void requireStopped(Invocation invocation) {
+        if (!isStopped(invocation)) {
             throw new UsageException(NOT_STOPPED);
         }
     }
 
-    private static boolean isStopped(Invocation call) {
-        return HealthVerbs.state(call).equals("stopped");
+    private static boolean isStopped(Invocation invocation) {
+        return HealthVerbs.fetchState(invocation).equals("stopped");
     }
 
     /** As in RabbitMQ 3.13, a broker that runs is stopped for the join, and started again: here only without queues. */
-    private static void join(Invocation call) {
-        boolean isStopped = isStopped(call);
-        NodeAddress other = call.addressOf(call.argument(0));
-        call.say("Clustering node " + call.node() + " with " + other.node());
-        if (other.node().equals(call.node())) {
-            throw CtlException.error(CtlException.SOFTWARE, "Error: cannot cluster node with itself: " + call.node());
+    private static void join(Invocation invocation) {
+        boolean isStopped = isStopped(invocation);
+        NodeAddress seed = invocation.addressOf(invocation.argument(0));
+        invocation.printInfo("Clustering node " + invocation.node() + " with " + seed.node());
+        if (seed.node().equals(invocation.node())) {
+            throw CtlException.error(
+                    CtlException.SOFTWARE, "Error: cannot cluster node with itself: " + invocation.node());
         }
-        if (call.has("ram")) {
-            call.print(NO_RAM);
+        if (invocation.has("ram")) {
+            invocation.print(RAM_UNSUPPORTED_MESSAGE);
         }
         if (isStopped) {
-            joinWhileStopped(call, other);
-        } else if (call.client().isRunning() && runsIn(call.client().get("/nodes"), other.node())) {
-            call.print(ALREADY_MEMBER);
-        } else if (!call.client().isRunning() || hasQueues(call)) {
+            joinWhileStopped(invocation, seed);
+        } else if (invocation.client().isRunning()
+                && isRunningMember(invocation.client().get("/nodes"), seed.node())) {
+            invocation.print(ALREADY_MEMBER);
+        } else if (!invocation.client().isRunning() || hasQueues(invocation)) {
             // The stop would drop transient messages, and a join in the wrong direction would reset a node in use.
             throw new UsageException(NOT_STOPPED + "\nThe node may have queues, and a join deletes its definitions.");
         } else {
             // A mistyped name must not cost the clients their connections.
-            call.client().at(other).get("/node");
-            ControlClient.accepted(call.client().ask("POST", "/node/process/stop_app", null));
+            invocation.client().forNode(seed).get("/node");
+            ControlClient.requireOk(invocation.client().request("POST", "/node/process/stop_app", null));
             try {
-                joinWhileStopped(call, other);
+                joinWhileStopped(invocation, seed);
             } finally {
-                ControlClient.accepted(call.client().ask("POST", "/node/process/start_app", null));
+                ControlClient.requireOk(invocation.client().request("POST", "/node/process/start_app", null));
             }
         }
     }
 
-    private static boolean hasQueues(Invocation call) {
-        return !call.client().get("/queues?disable_stats=true").isEmpty();
+    private static boolean hasQueues(Invocation invocation) {
+        return !invocation.client().get("/queues?disable_stats=true").isEmpty();
     }
 
-    private static void joinWhileStopped(Invocation call, NodeAddress other) {
-        if (change(call, "join_cluster", Map.of("control", other.host() + ":" + other.port()))
+    private static void joinWhileStopped(Invocation invocation, NodeAddress seed) {
+        if (changeMembership(invocation, "join_cluster", Map.of("control", seed.host() + ":" + seed.port()))
                 .has("already_member")) {
-            call.print(ALREADY_MEMBER);
+            invocation.print(ALREADY_MEMBER);
         }
     }
 
-    private static boolean runsIn(JsonNode nodes, String name) {
+    private static boolean isRunningMember(JsonNode nodes, String name) {
         return nodes.values().stream()
-                .anyMatch(each -> each.path("name").asString("").equals(name)
-                        && each.path("running").asBoolean(false));
+                .anyMatch(element -> element.path("name").asString("").equals(name)
+                        && element.path("running").asBoolean(false));
     }
 
-    private static void update(Invocation call) {
-        requireStopped(call);
-        NodeAddress seed = call.addressOf(call.argument(0));
-        call.say("Will seed " + call.node() + " from " + seed.node() + " on next start");
-        change(call, "update_cluster_nodes", Map.of("control", seed.host() + ":" + seed.port()));
+    private static void update(Invocation invocation) {
+        requireStopped(invocation);
+        NodeAddress seed = invocation.addressOf(invocation.argument(0));
+        invocation.printInfo("Will seed " + invocation.node() + " from " + seed.node() + " on next start");
+        changeMembership(invocation, "update_cluster_nodes", Map.of("control", seed.host() + ":" + seed.port()));
     }
 
-    private static void rename(Invocation call) {
-        List<String> names = call.arguments().stream()
-                .map(each -> call.addressOf(each).node())
+    private static void rename(Invocation invocation) {
+        List<String> names = invocation.arguments().stream()
+                .map(each -> invocation.addressOf(each).node())
                 .toList();
         if (names.size() % 2 != 0) {
             throw UsageException.badArgument("Argument list should contain even number of nodes");
         }
-        requireStopped(call);
+        requireStopped(invocation);
         for (int i = 0; i < names.size(); i += 2) {
             String from = names.get(i);
             String to = names.get(i + 1);
-            if (from.equals(call.node())) {
-                change(call, "rename", Map.of("name", to));
-                call.print("Stop the process of " + from + ", and start it as " + to + " with the same data directory");
+            if (from.equals(invocation.node())) {
+                changeMembership(invocation, "rename", Map.of("name", to));
+                invocation.print(
+                        "Stop the process of " + from + ", and start it as " + to + " with the same data directory");
             } else {
-                call.print("Renaming " + from + " has no effect here, because each node renames itself."
+                invocation.print("Renaming " + from + " has no effect here, because each node renames itself."
                         + " Run the command on that node, on one node at a time");
             }
         }
     }
 
-    private static void reset(Invocation call, String action, String doing) {
-        requireStopped(call);
-        call.say(doing + " node " + call.node() + " ...");
-        change(call, action, Map.of());
+    private static void reset(Invocation invocation, String action, String progressVerb) {
+        requireStopped(invocation);
+        invocation.printInfo(progressVerb + " node " + invocation.node() + " ...");
+        changeMembership(invocation, action, Map.of());
     }
 
-    private static JsonNode change(Invocation call, String action, Map<String, String> body) {
+    private static JsonNode changeMembership(Invocation invocation, String action, Map<String, String> body) {
         // The node has a time limit of its own, after which it says what was in the way.
-        ControlClient client =
-                call.has("timeout") ? call.client() : call.client().withoutTimeout();
-        JsonNode answer = ControlClient.accepted(client.ask(
-                        "POST", "/node/process/" + action + (call.has("force") ? "?discard=true" : ""), body))
+        ControlClient client = invocation.has("timeout")
+                ? invocation.client()
+                : invocation.client().withoutTimeout();
+        JsonNode response = ControlClient.requireOk(client.request(
+                        "POST", "/node/process/" + action + (invocation.has("force") ? "?discard=true" : ""), body))
                 .body();
-        answer.path("deleted_queues")
-                .forEach(queue -> call.print("Deleted " + HealthVerbs.readable(queue) + ", which had no mirror"));
-        answer.path("set_aside").forEach(each -> call.print("Set aside " + SetAsideVerbs.describe(each)));
-        if (!answer.path("set_aside").isEmpty()) {
-            call.say(SetAsideVerbs.advice(call.node()) + ". A stopped node needs start_app before a restore");
+        response.path("deleted_queues")
+                .forEach(queue ->
+                        invocation.print("Deleted " + HealthVerbs.describeQueue(queue) + ", which had no mirror"));
+        response.path("set_aside").forEach(element -> invocation.print("Set aside " + SetAsideVerbs.describe(element)));
+        if (!response.path("set_aside").isEmpty()) {
+            invocation.printInfo(
+                    SetAsideVerbs.advice(invocation.node()) + ". A stopped node needs start_app before a restore");
         }
-        return answer;
+        return response;
     }
 
     /** Asks a running node to forget another one. */
-    private static void forget(Invocation call) {
-        boolean isOffline = call.has("offline");
-        if (isOffline && !isStopped(call)) {
+    private static void forgetClusterNode(Invocation invocation) {
+        boolean isOffline = invocation.has("offline");
+        if (isOffline && !isStopped(invocation)) {
             throw new UsageException("Error: this command requires the target node to be stopped.");
         }
-        JsonNode nodes =
-                isOffline ? ValueFormatter.NODES.arrayNode() : call.client().get("/nodes");
-        String name = call.addressOf(call.argument(0)).node();
+        JsonNode nodes = isOffline
+                ? ValueFormatter.NODE_FACTORY.arrayNode()
+                : invocation.client().get("/nodes");
+        String name = invocation.addressOf(invocation.argument(0)).node();
         String path = isOffline
                 ? PercentEncoding.path("node", "process", "members", name)
                 : PercentEncoding.path("nodes", name);
-        if (call.has("dry-run")) {
-            call.say("Listing what would be lost with node " + name + " ...");
-            printLosses(call, call.client().ask("GET", path + "/only-copies", null));
+        if (invocation.has("dry-run")) {
+            invocation.printInfo("Listing what would be lost with node " + name + " ...");
+            printLosses(invocation, invocation.client().request("GET", path + "/only-copies", null));
             return;
         }
-        call.say("Removing node " + name + " from the cluster");
-        if (runsIn(nodes, name)) {
+        invocation.printInfo("Removing node " + name + " from the cluster");
+        if (isRunningMember(nodes, name)) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
-                    "RabbitMQ on node " + name + " must be stopped with '" + call.program() + " -n " + name
+                    "RabbitMQ on node " + name + " must be stopped with '" + invocation.program() + " -n " + name
                             + " stop_app' before it can be removed");
         }
         printLosses(
-                call,
-                call.client().ask("DELETE", path + "?lose=" + (call.has("force") ? "anything" : "nothing"), null));
+                invocation,
+                invocation
+                        .client()
+                        .request("DELETE", path + "?lose=" + (invocation.has("force") ? "anything" : "nothing"), null));
     }
 
-    private static void printLosses(Invocation call, ControlClient.NodeResponse answer) {
-        if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
+    private static void printLosses(Invocation invocation, ControlClient.NodeResponse response) {
+        if (response.status() == HttpURLConnection.HTTP_NOT_FOUND) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE, "{:not_a_cluster_node, 'The node selected is not in the cluster.'}");
         }
-        for (JsonNode queue : ControlClient.accepted(answer).body().path("only_copies")) {
-            call.print("Queue '" + queue.path("name").asString("") + "' in vhost '"
+        for (JsonNode queue : ControlClient.requireOk(response).body().path("only_copies")) {
+            invocation.print("Queue '" + queue.path("name").asString("") + "' in vhost '"
                     + queue.path("vhost").asString("") + "' "
                     + switch (queue.path("kind").asString("")) {
                         case "not_in_sync" -> "loses the messages that its other replicas lack";
@@ -229,12 +243,12 @@ final class MemberVerbs {
         }
     }
 
-    private static void changeType(Invocation call) {
-        String type = call.argument(0);
+    private static void changeType(Invocation invocation) {
+        String type = invocation.argument(0);
         if (!List.of("disc", "disk", "ram").contains(type)) {
             throw UsageException.badArgument("The node type must be either disc or ram.");
         }
-        requireStopped(call);
-        call.print(type.equals("ram") ? NO_RAM : "Node type is already disc");
+        requireStopped(invocation);
+        invocation.print(type.equals("ram") ? RAM_UNSUPPORTED_MESSAGE : "Node type is already disc");
     }
 }

@@ -49,13 +49,13 @@ final class MigrateVerb {
                         "migrate", Group.MIGRATION, "Migrates a running RabbitMQ cluster to this one", MigrateVerb::run)
                 .withArguments("(check | start | status | drain [<pattern>] | back | finish)", 1, 2)
                 .withOptions(
-                        Option.value(
+                        Option.withValue(
                                 "--from",
                                 "<uri>",
                                 "check, start: the HTTP API of the source cluster, as http://user:password@host:15672. https takes ?cacertfile=, certfile= and keyfile="),
-                        Option.value(
+                        Option.withValue(
                                 "--file", "<definitions>", "check: an exported definitions file in place of --from"),
-                        Option.value("--amqp", "<uri,...>", "start: the AMQP URIs of the source cluster"),
+                        Option.withValue("--amqp", "<uri,...>", "start: the AMQP URIs of the source cluster"),
                         Option.flag("--all", "check, start: also lists the objects that need no attention"),
                         Option.flag(
                                 "--ignore-clients",
@@ -63,60 +63,60 @@ final class MigrateVerb {
                         Option.flag("--force", "finish: abandons the migration, even if messages remain")));
     }
 
-    private static void run(Invocation call) {
-        switch (call.argument(0)) {
-            case "check" -> check(call);
-            case "start" -> start(call);
-            case "status" -> status(call);
-            case "drain" -> drain(call);
-            case "back" -> back(call);
-            case "finish" -> finish(call);
+    private static void run(Invocation invocation) {
+        switch (invocation.argument(0)) {
+            case "check" -> check(invocation);
+            case "start" -> start(invocation);
+            case "status" -> status(invocation);
+            case "drain" -> drain(invocation);
+            case "back" -> reverse(invocation);
+            case "finish" -> finish(invocation);
             default ->
-                throw new UsageException("Error (argument validation): migrate has no step '" + call.argument(0)
+                throw new UsageException("Error (argument validation): migrate has no step '" + invocation.argument(0)
                         + "'. The steps are check, start, status, drain, back and finish");
         }
     }
 
     /** A missing migration has a reason of its own. */
-    private static NodeResponse accepted(NodeResponse answer) {
-        if (answer.isMissing()) {
-            throw CtlException.error(CtlException.DATA, answer.reason());
+    private static NodeResponse requireSuccess(NodeResponse response) {
+        if (response.isMissing()) {
+            throw CtlException.error(CtlException.DATA_ERROR, response.reason());
         }
-        return ControlClient.accepted(answer);
+        return ControlClient.requireOk(response);
     }
 
-    private static void check(Invocation call) {
+    private static void check(Invocation invocation) {
         Map<String, Object> body = new LinkedHashMap<>();
-        String file = call.option(FILE);
+        String file = invocation.option(FILE);
         if (file != null) {
-            body.put("definitions", read(file));
+            body.put("definitions", readDefinitions(file));
         } else {
-            body.put(FROM, from(call));
+            body.put(FROM, sourceUri(invocation));
         }
-        NodeResponse answer = call.client().ask("POST", PATH + "/check", body);
-        MigrationReport report = report(call, accepted(answer));
-        long impossible = count(report, MigrationFinding.IMPOSSIBLE);
-        if (impossible > 0) {
+        NodeResponse response = invocation.client().request("POST", PATH + "/check", body);
+        MigrationReport report = printReport(invocation, requireSuccess(response));
+        long impossibleCount = count(report, MigrationFinding.IMPOSSIBLE);
+        if (impossibleCount > 0) {
             throw CtlException.error(
-                    CtlException.DATA,
-                    (impossible == 1 ? "1 object" : impossible + " objects")
+                    CtlException.DATA_ERROR,
+                    (impossibleCount == 1 ? "1 object" : impossibleCount + " objects")
                             + " cannot move: see the result 'not possible' above. Nothing was changed.");
         }
-        call.say("Everything can move. Nothing was changed.");
+        invocation.printInfo("Everything can move. Nothing was changed.");
     }
 
-    private static JsonNode read(String file) {
+    private static JsonNode readDefinitions(String file) {
         try {
             return ControlClient.JSON.readTree(Files.readAllBytes(Path.of(file)));
         } catch (IOException e) {
-            throw CtlException.error(CtlException.DATA, Causes.cannotRead(file, e));
+            throw CtlException.error(CtlException.DATA_ERROR, Causes.cannotRead(file, e));
         } catch (JacksonException e) {
-            throw CtlException.error(CtlException.DATA, file + " is not JSON: " + e.getOriginalMessage());
+            throw CtlException.error(CtlException.DATA_ERROR, file + " is not JSON: " + e.getOriginalMessage());
         }
     }
 
-    private static String from(Invocation call) {
-        String from = call.option(FROM);
+    private static String sourceUri(Invocation invocation) {
+        String from = invocation.option(FROM);
         if (from == null) {
             throw new UsageException("Error (argument validation): name the HTTP API of the source cluster:"
                     + " --from http://user:password@host:15672");
@@ -124,159 +124,168 @@ final class MigrateVerb {
         return from;
     }
 
-    private static void start(Invocation call) {
+    private static void start(Invocation invocation) {
         Map<String, Object> body = new LinkedHashMap<>();
-        if (call.has(FROM)) {
-            body.put(FROM, from(call));
+        if (invocation.has(FROM)) {
+            body.put(FROM, sourceUri(invocation));
         }
-        String amqp = call.option(AMQP);
+        String amqp = invocation.option(AMQP);
         if (amqp != null) {
             body.put(AMQP, List.of(amqp.split(",")));
         }
-        NodeResponse answer = call.client().ask("POST", PATH, body);
-        MigrationReport report = report(call, accepted(answer));
+        NodeResponse response = invocation.client().request("POST", PATH, body);
+        MigrationReport report = printReport(invocation, requireSuccess(response));
         if (report.test() != null) {
-            call.say("The definitions are imported, and all queues are ready to migrate: " + report.test() + ".");
+            invocation.printInfo(
+                    "The definitions are imported, and all queues are ready to migrate: " + report.test() + ".");
         }
-        call.say("Move the consumers now, then the publishers. See 'migrate status'.");
+        invocation.printInfo("Move the consumers now, then the publishers. See 'migrate status'.");
     }
 
     private static long count(MigrationReport report, String result) {
         return report.findings().stream()
-                .filter(each -> each.result().equals(result))
+                .filter(finding -> finding.result().equals(result))
                 .count();
     }
 
     /** Prints what needs attention, and a summary. */
-    private static MigrationReport report(Invocation call, NodeResponse answer) {
-        MigrationReport report = ControlClient.JSON.treeToValue(answer.body(), MigrationReport.class);
-        if (call.isJson()) {
-            call.print(answer.body());
+    private static MigrationReport printReport(Invocation invocation, NodeResponse response) {
+        MigrationReport report = ControlClient.JSON.treeToValue(response.body(), MigrationReport.class);
+        if (invocation.isJson()) {
+            invocation.print(response.body());
             return report;
         }
-        Listing listing = new Listing(call, List.of("kind", "vhost", "name", "result", "note"));
-        Map<String, Integer> kinds = new TreeMap<>();
-        for (MigrationFinding each : report.findings()) {
-            kinds.merge(each.kind(), 1, Integer::sum);
-            if (call.has(ALL) || each.note() != null) {
+        Listing listing = new Listing(invocation, List.of("kind", "vhost", "name", "result", "note"));
+        Map<String, Integer> countsByKind = new TreeMap<>();
+        for (MigrationFinding finding : report.findings()) {
+            countsByKind.merge(finding.kind(), 1, Integer::sum);
+            if (invocation.has(ALL) || finding.note() != null) {
                 listing.add(Map.of(
-                        "kind", text(each.kind()),
-                        "vhost", text(each.vhost()),
-                        "name", text(each.name()),
-                        "result", text(each.result()),
-                        "note", text(each.note())));
+                        "kind", toCell(finding.kind()),
+                        "vhost", toCell(finding.vhost()),
+                        "name", toCell(finding.name()),
+                        "result", toCell(finding.result()),
+                        "note", toCell(finding.note())));
             }
         }
         listing.printStream();
-        String counts = kinds.entrySet().stream()
-                .map(each -> each.getKey() + ": " + each.getValue())
+        String counts = countsByKind.entrySet().stream()
+                .map(entry -> entry.getKey() + ": " + entry.getValue())
                 .collect(Collectors.joining(", "));
-        call.say("Objects checked (" + counts + "): " + count(report, MigrationFinding.SAME) + " stay the same, "
-                + count(report, MigrationFinding.DIFFERENT) + " differ, "
-                + count(report, MigrationFinding.IMPOSSIBLE) + " cannot move.");
+        invocation.printInfo(
+                "Objects checked (" + counts + "): " + count(report, MigrationFinding.SAME) + " stay the same, "
+                        + count(report, MigrationFinding.DIFFERENT) + " differ, "
+                        + count(report, MigrationFinding.IMPOSSIBLE) + " cannot move.");
         if (!report.policyWarning().isEmpty()) {
-            call.say("Warning: " + report.policyWarning() + " The notes above say why, and how to prevent it.");
+            invocation.printInfo(
+                    "Warning: " + report.policyWarning() + " The notes above say why, and how to prevent it.");
         }
-        estimate(call, report);
+        printEstimate(invocation, report);
         return report;
     }
 
-    private static void estimate(Invocation call, MigrationReport report) {
-        if (report.messages() == null && !call.has(FILE)) {
-            call.say("The source cluster has no statistics for some queues. 'migrate status' counts their messages.");
+    private static void printEstimate(Invocation invocation, MigrationReport report) {
+        if (report.messages() == null && !invocation.has(FILE)) {
+            invocation.printInfo(
+                    "The source cluster has no statistics for some queues. 'migrate status' counts their messages.");
         } else if (report.messages() != null && report.bytes() != null) {
-            String free = report.diskFree() == null
+            String freeSpaceText = report.diskFree() == null
                     ? ""
                     : String.format(
                             Locale.ROOT,
                             "; the node here with the least space has %d MiB free",
                             report.diskFree() / MIB);
-            call.say(String.format(
+            invocation.printInfo(String.format(
                     Locale.ROOT,
                     "%d messages are queued on the source cluster. They take %d MiB for each replica%s. To move them takes about %d minutes.",
                     report.messages(),
                     report.bytes() / MIB,
-                    free,
+                    freeSpaceText,
                     1 + report.messages() / MESSAGES_PER_SECOND / 60));
         }
     }
 
-    private static JsonNode text(@Nullable Object value) {
+    private static JsonNode toCell(@Nullable Object value) {
         return ControlClient.JSON.valueToTree(value == null ? "" : value);
     }
 
-    private static void status(Invocation call) {
-        JsonNode body = accepted(call.client().ask("GET", PATH, null)).body();
-        if (call.isJson()) {
-            call.print(body);
+    private static void status(Invocation invocation) {
+        JsonNode body =
+                requireSuccess(invocation.client().request("GET", PATH, null)).body();
+        if (invocation.isJson()) {
+            invocation.print(body);
             return;
         }
         MigrationView view = ControlClient.JSON.treeToValue(body, MigrationView.class);
-        call.say(
+        invocation.printInfo(
                 view.direction().equals(MigrationView.BACK)
                         ? "Messages go back to " + view.source()
                         : "Messages come from " + view.source());
         if (view.error() != null) {
-            call.print("Error: " + view.error());
+            invocation.print("Error: " + view.error());
         }
-        view.faults().forEach(each -> call.print("Error: " + each));
+        view.faults().forEach(each -> invocation.print("Error: " + each));
         Listing queues = new Listing(
-                call, List.of("vhost", "name", "left", "per_second", "seconds_left", "moved", "state", "reason"));
-        for (MovingQueue each : view.queues()) {
+                invocation, List.of("vhost", "name", "left", "per_second", "seconds_left", "moved", "state", "reason"));
+        for (MovingQueue queue : view.queues()) {
             queues.add(Map.of(
-                    "vhost", text(each.vhost()),
-                    "name", text(each.name()),
-                    "left", text(Objects.requireNonNullElse(each.left(), "unknown")),
-                    "per_second", text(each.perSecond()),
-                    "seconds_left", text(each.secondsLeft()),
-                    "moved", text(each.moved()),
-                    "state", text(each.state()),
-                    "reason", text(each.reason())));
+                    "vhost", toCell(queue.vhost()),
+                    "name", toCell(queue.name()),
+                    "left", toCell(Objects.requireNonNullElse(queue.left(), "unknown")),
+                    "per_second", toCell(queue.perSecond()),
+                    "seconds_left", toCell(queue.secondsLeft()),
+                    "moved", toCell(queue.moved()),
+                    "state", toCell(queue.state()),
+                    "reason", toCell(queue.reason())));
         }
         queues.printStream();
-        call.say(view.clients().size() + " clients are still connected to "
+        invocation.printInfo(view.clients().size() + " clients are still connected to "
                 + (view.direction().equals(MigrationView.BACK) ? "this" : "the source") + " cluster"
                 + (view.clients().isEmpty() ? "." : ":"));
-        Listing clients = new Listing(call, List.of("client", "address", "user", "vhost", "protocol"));
-        for (RemainingClient each : view.clients()) {
+        Listing clients = new Listing(invocation, List.of("client", "address", "user", "vhost", "protocol"));
+        for (RemainingClient client : view.clients()) {
             clients.add(Map.of(
-                    "client", text(each.name()),
-                    "address", text(each.address()),
-                    "user", text(each.user()),
-                    "vhost", text(each.vhost()),
-                    "protocol", text(each.protocol())));
+                    "client", toCell(client.name()),
+                    "address", toCell(client.address()),
+                    "user", toCell(client.user()),
+                    "vhost", toCell(client.vhost()),
+                    "protocol", toCell(client.protocol())));
         }
         clients.printStream();
     }
 
-    private static void drain(Invocation call) {
-        String pattern = call.arguments().size() > 1 ? call.argument(1) : ".*";
-        accepted(call.client().ask("POST", PATH + "/drain", Map.of("pattern", pattern)));
-        call.say("All messages of queues that match '" + pattern + "' are being drained. See 'migrate status'.");
+    private static void drain(Invocation invocation) {
+        String pattern = invocation.arguments().size() > 1 ? invocation.argument(1) : ".*";
+        requireSuccess(invocation.client().request("POST", PATH + "/drain", Map.of("pattern", pattern)));
+        invocation.printInfo(
+                "All messages of queues that match '" + pattern + "' are being drained. See 'migrate status'.");
     }
 
-    private static void back(Invocation call) {
-        accepted(call.client().ask("POST", PATH + "/back", null));
-        call.say("Messages now flow back to the source cluster, as its consumers ask for them. Move the clients back,"
-                + " then 'migrate drain'.");
+    private static void reverse(Invocation invocation) {
+        requireSuccess(invocation.client().request("POST", PATH + "/back", null));
+        invocation.printInfo(
+                "Messages now flow back to the source cluster, as its consumers ask for them. Move the clients back,"
+                        + " then 'migrate drain'.");
     }
 
-    private static void finish(Invocation call) {
-        String query = call.has(FORCE) ? "?force=true" : call.has("ignore-clients") ? "?ignore-clients=true" : "";
-        NodeResponse answer = accepted(call.client().ask("DELETE", PATH + query, null));
-        MigrationReport report = ControlClient.JSON.treeToValue(answer.body(), MigrationReport.class);
-        for (MigrationFinding each : report.findings()) {
-            if (each.result().equals(MigrationFinding.IMPOSSIBLE)) {
-                String what = each.vhost() == null ? "" : each.name() + " in vhost " + each.vhost() + ": ";
-                call.print("Error: " + what + each.note());
+    private static void finish(Invocation invocation) {
+        String query =
+                invocation.has(FORCE) ? "?force=true" : invocation.has("ignore-clients") ? "?ignore-clients=true" : "";
+        NodeResponse response = requireSuccess(invocation.client().request("DELETE", PATH + query, null));
+        MigrationReport report = ControlClient.JSON.treeToValue(response.body(), MigrationReport.class);
+        for (MigrationFinding finding : report.findings()) {
+            if (finding.result().equals(MigrationFinding.IMPOSSIBLE)) {
+                String prefix = finding.vhost() == null ? "" : finding.name() + " in vhost " + finding.vhost() + ": ";
+                invocation.print("Error: " + prefix + finding.note());
             }
         }
-        String added = count(report, MigrationFinding.DIFFERENT) + " shovels and upstreams added.";
+        String addedSummary = count(report, MigrationFinding.DIFFERENT) + " shovels and upstreams added.";
         if (report.doubt() == null) {
-            call.say("The migration is finished, with " + added + " The cluster that was left is empty. Stop it now.");
+            invocation.printInfo("The migration is finished, with " + addedSummary
+                    + " The cluster that was left is empty. Stop it now.");
         } else {
-            call.print("The migration is ended, with " + added + " Keep the data of the cluster that was left: "
-                    + report.doubt() + ".");
+            invocation.print("The migration is ended, with " + addedSummary
+                    + " Keep the data of the cluster that was left: " + report.doubt() + ".");
         }
     }
 }

@@ -12,113 +12,115 @@ final class NodeStatus {
 
     private NodeStatus() {}
 
-    static void print(Invocation call) {
-        ControlClient client = call.client();
-        JsonNode node = client.get(PercentEncoding.path("nodes", call.node()));
+    static void print(Invocation invocation) {
+        ControlClient client = invocation.client();
+        JsonNode node = client.get(PercentEncoding.path("nodes", invocation.node()));
         JsonNode overview = client.get("/overview");
         JsonNode nodes = client.get("/nodes");
-        int vhosts = client.get("/vhosts?disable_stats=true").size();
+        int vhostCount = client.get("/vhosts?disable_stats=true").size();
         String state = client.state();
-        if (call.isJson()) {
-            ObjectNode json = json(call, node, overview, vhosts).put("state", state);
+        if (invocation.isJson()) {
+            ObjectNode json = toJson(invocation, node, overview, vhostCount).put("state", state);
             json.set("alarms", AlarmFormatter.json(nodes));
-            call.print(json);
+            invocation.print(json);
             return;
         }
-        call.say("Status of node " + call.node() + " ...");
-        warnIfPaused(call, state);
-        runtime(call, node, overview);
-        storage(call, node, nodes);
-        totals(call, overview, vhosts);
+        invocation.printInfo("Status of node " + invocation.node() + " ...");
+        warnIfPaused(invocation, state);
+        printRuntime(invocation, node, overview);
+        printResources(invocation, node, nodes);
+        printTotals(invocation, overview, vhostCount);
     }
 
     /** Comes first, because the other lines of a paused node look as usual. */
-    static void warnIfPaused(Invocation call, String state) {
+    static void warnIfPaused(Invocation invocation, String state) {
         if (state.equals("paused")) {
-            call.print(heading("Paused"));
-            call.print(
-                    "Node " + call.node()
+            invocation.print(heading("Paused"));
+            invocation.print(
+                    "Node " + invocation.node()
                             + " is paused and serves no clients: it has no majority of the cluster, or its disk is not responding.");
-            call.print(
+            invocation.print(
                     "It resumes automatically. Start the other nodes, or repair the network. If they are permanently lost, use force_boot.");
-            call.print("Its view of the cluster may be stale.\n");
+            invocation.print("Its view of the cluster may be stale.\n");
         }
     }
 
-    private static void runtime(Invocation call, JsonNode node, JsonNode overview) {
-        call.print(heading("Runtime"));
-        call.print("OS PID: " + node.path("os_pid").asString(""));
-        call.print("OS: Linux");
-        call.print("Uptime (seconds): " + node.path("uptime").asLong(0) / 1000);
-        call.print("Is under maintenance?: " + UpgradeVerbs.isDrained(call));
-        call.print("RabbitMQ version: " + overview.path("rabbitmq_version").asString(""));
-        call.print("Leveret version: " + node.path("version").asString(""));
-        call.print("Node name: " + call.node());
-        call.print("Runtime: " + overview.path("erlang_full_version").asString(""));
-        call.print("Cluster heartbeat timeout (net_ticktime): "
+    private static void printRuntime(Invocation invocation, JsonNode node, JsonNode overview) {
+        invocation.print(heading("Runtime"));
+        invocation.print("OS PID: " + node.path("os_pid").asString(""));
+        invocation.print("OS: Linux");
+        invocation.print("Uptime (seconds): " + node.path("uptime").asLong(0) / 1000);
+        invocation.print("Is under maintenance?: " + UpgradeVerbs.isDrained(invocation));
+        invocation.print(
+                "RabbitMQ version: " + overview.path("rabbitmq_version").asString(""));
+        invocation.print("Leveret version: " + node.path("version").asString(""));
+        invocation.print("Node name: " + invocation.node());
+        invocation.print("Runtime: " + overview.path("erlang_full_version").asString(""));
+        invocation.print("Cluster heartbeat timeout (net_ticktime): "
                 + node.path("net_ticktime").asInt(0));
     }
 
-    private static void storage(Invocation call, JsonNode node, JsonNode nodes) {
-        MemoryUnit unit = MemoryUnit.of(call);
-        call.print("\n" + heading("Plugins"));
-        call.print("Enabled plugins:\n");
-        node.path("enabled_plugins").forEach(each -> call.print(" * " + each.asString("")));
-        call.print("\n" + heading("Data directory"));
-        call.print("Node data directory: " + node.path("db_dir").asString(""));
-        call.print("\n" + heading("Config files"));
-        node.path("config_files").forEach(each -> call.print(" * " + each.asString("")));
-        call.print("\n" + heading("Log file(s)"));
-        node.path("log_files").forEach(each -> call.print(" * " + each.asString("")));
-        call.print("\n" + heading("Alarms"));
-        call.print(AlarmFormatter.text(nodes));
-        call.print("\n" + heading("Memory"));
-        call.print("Total memory used: " + unit.format(node.path("mem_used")));
-        call.print(
+    private static void printResources(Invocation invocation, JsonNode node, JsonNode nodes) {
+        MemoryUnit unit = MemoryUnit.of(invocation);
+        invocation.print("\n" + heading("Plugins"));
+        invocation.print("Enabled plugins:\n");
+        node.path("enabled_plugins").forEach(element -> invocation.print(" * " + element.asString("")));
+        invocation.print("\n" + heading("Data directory"));
+        invocation.print("Node data directory: " + node.path("db_dir").asString(""));
+        invocation.print("\n" + heading("Config files"));
+        node.path("config_files").forEach(element -> invocation.print(" * " + element.asString("")));
+        invocation.print("\n" + heading("Log file(s)"));
+        node.path("log_files").forEach(element -> invocation.print(" * " + element.asString("")));
+        invocation.print("\n" + heading("Alarms"));
+        invocation.print(AlarmFormatter.text(nodes));
+        invocation.print("\n" + heading("Memory"));
+        invocation.print("Total memory used: " + unit.format(node.path("mem_used")));
+        invocation.print(
                 "Calculation strategy: " + node.path("mem_calculation_strategy").asString("rss"));
-        call.print("Memory high watermark setting: computed to: " + unit.format(node.path("mem_limit")));
+        invocation.print("Memory high watermark setting: computed to: " + unit.format(node.path("mem_limit")));
         if (node.has("heap_max")) {
-            call.print("Heap: " + unit.format(node.path("heap_used")) + " of " + unit.format(node.path("heap_max")));
+            invocation.print(
+                    "Heap: " + unit.format(node.path("heap_used")) + " of " + unit.format(node.path("heap_max")));
         }
-        call.print("\n" + heading("File Descriptors"));
-        call.print("Total: " + ValueFormatter.plain(node.path("fd_used")) + ", limit: "
-                + ValueFormatter.plain(node.path("fd_total")));
-        call.print("Sockets: " + ValueFormatter.plain(node.path("sockets_used")) + ", limit: "
-                + ValueFormatter.plain(node.path("sockets_total")));
-        call.print("\n" + heading("Free Disk Space"));
-        call.print("Low free disk space watermark: " + unit.format(node.path("disk_free_limit")));
-        call.print("Free disk space: " + unit.format(node.path("disk_free")));
+        invocation.print("\n" + heading("File Descriptors"));
+        invocation.print("Total: " + ValueFormatter.toPlainText(node.path("fd_used")) + ", limit: "
+                + ValueFormatter.toPlainText(node.path("fd_total")));
+        invocation.print("Sockets: " + ValueFormatter.toPlainText(node.path("sockets_used")) + ", limit: "
+                + ValueFormatter.toPlainText(node.path("sockets_total")));
+        invocation.print("\n" + heading("Free Disk Space"));
+        invocation.print("Low free disk space watermark: " + unit.format(node.path("disk_free_limit")));
+        invocation.print("Free disk space: " + unit.format(node.path("disk_free")));
     }
 
-    private static void totals(Invocation call, JsonNode overview, int vhosts) {
-        call.print("\n" + heading("Totals"));
-        call.print("Connection count: "
-                + ValueFormatter.plain(overview.path("object_totals").path("connections")));
-        call.print("Queue count: "
-                + ValueFormatter.plain(overview.path("object_totals").path("queues")));
-        call.print("Virtual host count: " + vhosts);
-        call.print("\n" + heading("Listeners"));
+    private static void printTotals(Invocation invocation, JsonNode overview, int vhostCount) {
+        invocation.print("\n" + heading("Totals"));
+        invocation.print("Connection count: "
+                + ValueFormatter.toPlainText(overview.path("object_totals").path("connections")));
+        invocation.print("Queue count: "
+                + ValueFormatter.toPlainText(overview.path("object_totals").path("queues")));
+        invocation.print("Virtual host count: " + vhostCount);
+        invocation.print("\n" + heading("Listeners"));
         for (JsonNode listener : overview.path("listeners")) {
-            if (listener.path("node").asString("").equals(call.node())) {
-                call.print(ListenerFormatter.text("Interface", listener));
+            if (listener.path("node").asString("").equals(invocation.node())) {
+                invocation.print(ListenerFormatter.text("Interface", listener));
             }
         }
     }
 
-    private static String heading(String words) {
-        return words + "\n";
+    private static String heading(String title) {
+        return title + "\n";
     }
 
-    private static ObjectNode json(Invocation call, JsonNode node, JsonNode overview, int vhosts) {
-        ObjectNode json = ValueFormatter.NODES.objectNode();
+    private static ObjectNode toJson(Invocation invocation, JsonNode node, JsonNode overview, int vhostCount) {
+        ObjectNode json = ValueFormatter.NODE_FACTORY.objectNode();
         json.put("data_directory", node.path("db_dir").asString(""));
         json.set("disk_free", node.path("disk_free"));
         json.set("disk_free_limit", node.path("disk_free_limit"));
         json.put("erlang_version", overview.path("erlang_full_version").asString(""));
-        json.put("is_under_maintenance", UpgradeVerbs.isDrained(call));
-        var listeners = ValueFormatter.NODES.arrayNode();
+        json.put("is_under_maintenance", UpgradeVerbs.isDrained(invocation));
+        var listeners = ValueFormatter.NODE_FACTORY.arrayNode();
         overview.path("listeners").values().stream()
-                .filter(listener -> listener.path("node").asString("").equals(call.node()))
+                .filter(listener -> listener.path("node").asString("").equals(invocation.node()))
                 .forEach(listener -> listeners.add(ListenerFormatter.json(listener)));
         json.set("listeners", listeners);
         json.set("net_ticktime", node.path("net_ticktime"));
@@ -127,16 +129,16 @@ final class NodeStatus {
         json.put("product_name", "Leveret");
         json.put("product_version", node.path("version").asString(""));
         json.put("rabbitmq_version", overview.path("rabbitmq_version").asString(""));
-        copy(
+        copyFields(
                 overview.path("object_totals"),
-                json.putObject("totals").put("virtual_host_count", vhosts),
+                json.putObject("totals").put("virtual_host_count", vhostCount),
                 "connection_count=connections queue_count=queues");
-        copy(
+        copyFields(
                 node,
                 json,
                 "active_plugins=enabled_plugins config_files log_files memory run_queue vm_memory_calculation_strategy=mem_calculation_strategy");
-        copy(node, json.putObject("processes"), "used=proc_used limit=proc_total");
-        copy(
+        copyFields(node, json.putObject("processes"), "used=proc_used limit=proc_total");
+        copyFields(
                 node,
                 json.putObject("file_descriptors"),
                 "total_used=fd_used total_limit=fd_total sockets_used sockets_limit=sockets_total");
@@ -146,7 +148,7 @@ final class NodeStatus {
     }
 
     /** Copies the fields that are known. @param fields such as {@code limit=proc_total}, with spaces between them */
-    private static void copy(JsonNode from, ObjectNode to, String fields) {
+    private static void copyFields(JsonNode from, ObjectNode to, String fields) {
         for (String field : fields.split(" ")) {
             String[] names = field.split("=", -1);
             JsonNode value = from.get(names[names.length - 1]);

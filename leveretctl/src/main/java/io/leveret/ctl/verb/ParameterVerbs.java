@@ -48,77 +48,93 @@ final class ParameterVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    private static JsonNode value(String json) {
-        return ValueFormatter.NODES.objectNode().set("value", PolicyVerbs.parsed(json));
+    private static JsonNode valueBody(String json) {
+        return ValueFormatter.NODE_FACTORY.objectNode().set("value", PolicyVerbs.parseJson(json));
     }
 
-    private static void set(Invocation call) {
-        call.client().get("/node");
-        call.say("Setting runtime parameter \"" + call.argument(1) + "\" for component \"" + call.argument(0)
-                + "\" to \"" + call.argument(2) + "\" in vhost \"" + call.vhost() + "\" ...");
-        call.client()
-                .ask(
+    private static void set(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo(
+                "Setting runtime parameter \"" + invocation.argument(1) + "\" for component \"" + invocation.argument(0)
+                        + "\" to \"" + invocation.argument(2) + "\" in vhost \"" + invocation.vhost() + "\" ...");
+        invocation
+                .client()
+                .request(
                         "PUT",
-                        PercentEncoding.path("parameters", call.argument(0), call.vhost(), call.argument(1)),
-                        value(call.argument(2)))
-                .found(CtlException.noVhost(call.vhost()));
+                        PercentEncoding.path(
+                                "parameters", invocation.argument(0), invocation.vhost(), invocation.argument(1)),
+                        valueBody(invocation.argument(2)))
+                .bodyOrThrow(CtlException.noVhost(invocation.vhost()));
     }
 
-    private static void clear(Invocation call) {
-        call.client().get("/node");
-        call.say("Clearing runtime parameter \"" + call.argument(1) + "\" for component \"" + call.argument(0)
-                + "\" on vhost \"" + call.vhost() + "\" ...");
-        cleared(call.client()
-                .ask(
+    private static void clear(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Clearing runtime parameter \"" + invocation.argument(1) + "\" for component \""
+                + invocation.argument(0) + "\" on vhost \"" + invocation.vhost() + "\" ...");
+        requireFound(invocation
+                .client()
+                .request(
                         "DELETE",
-                        PercentEncoding.path("parameters", call.argument(0), call.vhost(), call.argument(1)),
+                        PercentEncoding.path(
+                                "parameters", invocation.argument(0), invocation.vhost(), invocation.argument(1)),
                         null));
     }
 
-    private static void setGlobal(Invocation call) {
-        call.client().get("/node");
-        call.say("Setting global runtime parameter \"" + call.argument(0) + "\" to \"" + call.argument(1) + "\" ...");
-        ControlClient.accepted(call.client()
-                .ask("PUT", PercentEncoding.path("global-parameters", call.argument(0)), value(call.argument(1))));
+    private static void setGlobal(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Setting global runtime parameter \"" + invocation.argument(0) + "\" to \""
+                + invocation.argument(1) + "\" ...");
+        ControlClient.requireOk(invocation
+                .client()
+                .request(
+                        "PUT",
+                        PercentEncoding.path("global-parameters", invocation.argument(0)),
+                        valueBody(invocation.argument(1))));
     }
 
-    private static void clearGlobal(Invocation call) {
-        call.client().get("/node");
-        call.say("Clearing global runtime parameter \"" + call.argument(0) + "\" ...");
-        cleared(call.client().ask("DELETE", PercentEncoding.path("global-parameters", call.argument(0)), null));
+    private static void clearGlobal(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Clearing global runtime parameter \"" + invocation.argument(0) + "\" ...");
+        requireFound(invocation
+                .client()
+                .request("DELETE", PercentEncoding.path("global-parameters", invocation.argument(0)), null));
     }
 
-    private static void cleared(NodeResponse answer) {
-        answer.found(CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist"));
+    private static void requireFound(NodeResponse response) {
+        response.bodyOrThrow(CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist"));
     }
 
-    private static void list(Invocation call) {
-        NodeResponse answer = call.client().ask("GET", "/parameters", null);
-        call.say("Listing runtime parameters for vhost \"" + call.vhost() + "\" ...");
-        if (call.client()
-                .ask("GET", PercentEncoding.path("vhosts", call.vhost()), null)
+    private static void list(Invocation invocation) {
+        NodeResponse response = invocation.client().request("GET", "/parameters", null);
+        invocation.printInfo("Listing runtime parameters for vhost \"" + invocation.vhost() + "\" ...");
+        if (invocation
+                .client()
+                .request("GET", PercentEncoding.path("vhosts", invocation.vhost()), null)
                 .isMissing()) {
-            throw CtlException.noVhost(call.vhost());
+            throw CtlException.noVhost(invocation.vhost());
         }
-        Listing listing = new Listing(call, List.of("component", "name", "value"));
-        ControlClient.accepted(answer).body().values().stream()
-                .filter(each -> each.path("vhost").asString("").equals(call.vhost()))
-                .forEach(each -> listing.add(Map.of(
+        Listing listing = new Listing(invocation, List.of("component", "name", "value"));
+        ControlClient.requireOk(response).body().values().stream()
+                .filter(element -> element.path("vhost").asString("").equals(invocation.vhost()))
+                .forEach(element -> listing.add(Map.of(
                         "component",
-                        each.path("component"),
+                        element.path("component"),
                         "name",
-                        each.path("name"),
+                        element.path("name"),
                         "value",
-                        ValueFormatter.of(ValueFormatter.sortedJson(each.path("value"))))));
+                        ValueFormatter.toNode(ValueFormatter.sortedJson(element.path("value"))))));
         listing.printList();
     }
 
-    private static void listGlobal(Invocation call) {
-        JsonNode parameters = call.client().get("/global-parameters");
-        call.say("Listing global runtime parameters ...");
-        Listing listing = new Listing(call, List.of("name", "value"));
-        parameters.forEach(each -> listing.add(Map.of(
-                "name", each.path("name"), "value", ValueFormatter.of(ValueFormatter.sortedJson(each.path("value"))))));
+    private static void listGlobal(Invocation invocation) {
+        JsonNode parameters = invocation.client().get("/global-parameters");
+        invocation.printInfo("Listing global runtime parameters ...");
+        Listing listing = new Listing(invocation, List.of("name", "value"));
+        parameters.forEach(element -> listing.add(Map.of(
+                "name",
+                element.path("name"),
+                "value",
+                ValueFormatter.toNode(ValueFormatter.sortedJson(element.path("value"))))));
         listing.printList();
     }
 }

@@ -19,51 +19,56 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for permissions and topic permissions. */
 final class PermissionVerbs {
-    private static final List<String> BY_USER = List.of("user", "configure", "write", "read");
-    private static final List<String> BY_VHOST = List.of("vhost", "configure", "write", "read");
-    private static final List<String> TOPIC_BY_USER = List.of("user", "exchange", "write", "read");
-    private static final List<String> TOPIC_BY_VHOST = List.of("vhost", "exchange", "write", "read");
+    private static final List<String> COLUMNS_BY_USER = List.of("user", "configure", "write", "read");
+    private static final List<String> COLUMNS_BY_VHOST = List.of("vhost", "configure", "write", "read");
+    private static final List<String> TOPIC_COLUMNS_BY_USER = List.of("user", "exchange", "write", "read");
+    private static final List<String> TOPIC_COLUMNS_BY_VHOST = List.of("vhost", "exchange", "write", "read");
 
-    private static final Pattern INVALID = Pattern.compile(
+    private static final Pattern INVALID_REGEX_ERROR = Pattern.compile(
             "\\w+ '(.*)' should be a regular expression but is invalid:\\s*\\{\"(.*)\",\\s*(\\d+)\\}", Pattern.DOTALL);
 
     private PermissionVerbs() {}
 
     static List<Verb> all() {
-        return Stream.concat(changes().stream(), listings().stream()).toList();
+        return Stream.concat(updateVerbs().stream(), listVerbs().stream()).toList();
     }
 
-    private static List<Verb> listings() {
+    private static List<Verb> listVerbs() {
         return List.of(
                 Verb.of(
                                 "list_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists user permissions in a virtual host",
-                                call -> listOfVhost(call, "permissions", "permissions", BY_USER))
+                                invocation -> listForVhost(invocation, "permissions", "permissions", COLUMNS_BY_USER))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "list_topic_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists topic permissions in a virtual host",
-                                call -> listOfVhost(call, "topic-permissions", "topic permissions", TOPIC_BY_USER))
+                                invocation -> listForVhost(
+                                        invocation, "topic-permissions", "topic permissions", TOPIC_COLUMNS_BY_USER))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "list_user_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists permissions of a user across all virtual hosts",
-                                call -> listOfUser(call, "permissions", "permissions", BY_VHOST)
+                                invocation -> listForUser(invocation, "permissions", "permissions", COLUMNS_BY_VHOST)
                                         .printList())
                         .withArguments("<username>"),
                 Verb.of(
                                 "list_user_topic_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists user topic permissions",
-                                call -> listOfUser(call, "topic-permissions", "topic permissions", TOPIC_BY_VHOST)
+                                invocation -> listForUser(
+                                                invocation,
+                                                "topic-permissions",
+                                                "topic permissions",
+                                                TOPIC_COLUMNS_BY_VHOST)
                                         .printWithoutHeader())
                         .withArguments("<username>"));
     }
 
-    private static List<Verb> changes() {
+    private static List<Verb> updateVerbs() {
         return List.of(
                 Verb.of(
                                 "clear_permissions",
@@ -101,107 +106,127 @@ final class PermissionVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    private static void checkUserExists(Invocation call) {
-        NodeResponse user = call.client().ask("GET", PercentEncoding.path("users", call.argument(0)), null);
+    private static void checkUserExists(Invocation invocation) {
+        NodeResponse user =
+                invocation.client().request("GET", PercentEncoding.path("users", invocation.argument(0)), null);
         if (user.isMissing()) {
-            throw CtlException.error(CtlException.NO_USER, "User " + call.argument(0) + " does not exist");
+            throw CtlException.error(CtlException.NO_USER, "User " + invocation.argument(0) + " does not exist");
         }
     }
 
     /** Fails if the user or the vhost does not exist. Each case has its own message and status. */
-    private static void checkBothExist(Invocation call) {
-        checkUserExists(call);
-        NodeResponse vhost = call.client().ask("GET", PercentEncoding.path("vhosts", call.vhost()), null);
+    private static void checkUserAndVhostExist(Invocation invocation) {
+        checkUserExists(invocation);
+        NodeResponse vhost =
+                invocation.client().request("GET", PercentEncoding.path("vhosts", invocation.vhost()), null);
         if (vhost.isMissing()) {
-            throw CtlException.error(CtlException.UNAVAILABLE, "Virtual host " + call.vhost() + " does not exist");
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE, "Virtual host " + invocation.vhost() + " does not exist");
         }
     }
 
-    private static void set(Invocation call) {
-        call.client().get("/node");
-        call.say("Setting permissions for user \"" + call.argument(0) + "\" in vhost \"" + call.vhost() + "\" ...");
-        checkBothExist(call);
-        permit(call, call.vhost());
+    private static void set(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Setting permissions for user \"" + invocation.argument(0) + "\" in vhost \""
+                + invocation.vhost() + "\" ...");
+        checkUserAndVhostExist(invocation);
+        putPermissions(invocation, invocation.vhost());
     }
 
-    private static void setGlobally(Invocation call) {
-        JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
-        call.say("Setting permissions for user \"" + call.argument(0) + "\" in all virtual hosts ...");
-        checkUserExists(call);
-        vhosts.forEach(vhost -> permit(call, vhost.path("name").asString("")));
+    private static void setGlobally(Invocation invocation) {
+        JsonNode vhosts = invocation.client().get("/vhosts?disable_stats=true");
+        invocation.printInfo(
+                "Setting permissions for user \"" + invocation.argument(0) + "\" in all virtual hosts ...");
+        checkUserExists(invocation);
+        vhosts.forEach(vhost -> putPermissions(invocation, vhost.path("name").asString("")));
     }
 
-    private static void permit(Invocation call, String vhost) {
-        ObjectNode body = ValueFormatter.NODES
+    private static void putPermissions(Invocation invocation, String vhost) {
+        ObjectNode body = ValueFormatter.NODE_FACTORY
                 .objectNode()
-                .put("configure", call.argument(1))
-                .put("write", call.argument(2))
-                .put("read", call.argument(3));
-        acceptedPatterns(call.client().ask("PUT", PercentEncoding.path("permissions", vhost, call.argument(0)), body));
+                .put("configure", invocation.argument(1))
+                .put("write", invocation.argument(2))
+                .put("read", invocation.argument(3));
+        requirePatternsAccepted(invocation
+                .client()
+                .request("PUT", PercentEncoding.path("permissions", vhost, invocation.argument(0)), body));
     }
 
     /** Shows an invalid regular expression as the Erlang term that scripts expect. */
-    private static void acceptedPatterns(NodeResponse answer) {
-        Matcher invalid = INVALID.matcher(answer.isOk() ? "" : answer.reason());
-        if (invalid.matches()) {
+    private static void requirePatternsAccepted(NodeResponse response) {
+        Matcher matcher = INVALID_REGEX_ERROR.matcher(response.isOk() ? "" : response.reason());
+        if (matcher.matches()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
-                    "{:invalid_regexp, '" + invalid.group(1) + "', {'" + invalid.group(2) + "', " + invalid.group(3)
+                    "{:invalid_regexp, '" + matcher.group(1) + "', {'" + matcher.group(2) + "', " + matcher.group(3)
                             + "}}");
         }
-        ControlClient.accepted(answer);
+        ControlClient.requireOk(response);
     }
 
-    private static void setTopic(Invocation call) {
-        call.client().get("/node");
-        call.say("Setting topic permissions on \"" + call.argument(1) + "\" for user \"" + call.argument(0)
-                + "\" in vhost \"" + call.vhost() + "\" ...");
-        checkBothExist(call);
-        ObjectNode body = ValueFormatter.NODES
+    private static void setTopic(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Setting topic permissions on \"" + invocation.argument(1) + "\" for user \""
+                + invocation.argument(0) + "\" in vhost \"" + invocation.vhost() + "\" ...");
+        checkUserAndVhostExist(invocation);
+        ObjectNode body = ValueFormatter.NODE_FACTORY
                 .objectNode()
-                .put("exchange", call.argument(1))
-                .put("write", call.argument(2))
-                .put("read", call.argument(3));
-        acceptedPatterns(call.client()
-                .ask("PUT", PercentEncoding.path("topic-permissions", call.vhost(), call.argument(0)), body));
+                .put("exchange", invocation.argument(1))
+                .put("write", invocation.argument(2))
+                .put("read", invocation.argument(3));
+        requirePatternsAccepted(invocation
+                .client()
+                .request(
+                        "PUT",
+                        PercentEncoding.path("topic-permissions", invocation.vhost(), invocation.argument(0)),
+                        body));
     }
 
-    private static void clear(Invocation call) {
-        call.client().get("/node");
-        call.say("Clearing permissions for user \"" + call.argument(0) + "\" in vhost \"" + call.vhost() + "\" ...");
-        checkBothExist(call);
+    private static void clear(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Clearing permissions for user \"" + invocation.argument(0) + "\" in vhost \""
+                + invocation.vhost() + "\" ...");
+        checkUserAndVhostExist(invocation);
 
-        call.client()
-                .ask("DELETE", PercentEncoding.path("permissions", call.vhost(), call.argument(0)), null)
-                .requireGone();
+        invocation
+                .client()
+                .request(
+                        "DELETE", PercentEncoding.path("permissions", invocation.vhost(), invocation.argument(0)), null)
+                .requireOkOrMissing();
     }
 
-    private static void clearTopic(Invocation call) {
-        call.client().get("/node");
-        boolean isOne = call.arguments().size() > 1;
-        call.say("Clearing topic permissions " + (isOne ? "on \"" + call.argument(1) + "\" " : "") + "for user \""
-                + call.argument(0) + "\" in vhost \"" + call.vhost() + "\" ...");
-        checkBothExist(call);
-        String exchange = isOne ? PercentEncoding.path(call.argument(1)) : "";
-        call.client()
-                .ask(
+    private static void clearTopic(Invocation invocation) {
+        invocation.client().get("/node");
+        boolean hasExchange = invocation.arguments().size() > 1;
+        invocation.printInfo(
+                "Clearing topic permissions " + (hasExchange ? "on \"" + invocation.argument(1) + "\" " : "")
+                        + "for user \"" + invocation.argument(0) + "\" in vhost \"" + invocation.vhost() + "\" ...");
+        checkUserAndVhostExist(invocation);
+        String exchange = hasExchange ? PercentEncoding.path(invocation.argument(1)) : "";
+        invocation
+                .client()
+                .request(
                         "DELETE",
-                        PercentEncoding.path("topic-permissions", call.vhost(), call.argument(0)) + exchange,
+                        PercentEncoding.path("topic-permissions", invocation.vhost(), invocation.argument(0))
+                                + exchange,
                         null)
-                .requireGone();
+                .requireOkOrMissing();
     }
 
-    private static void listOfVhost(Invocation call, String kind, String words, List<String> columns) {
-        NodeResponse answer = call.client().ask("GET", PercentEncoding.path("vhosts", call.vhost(), kind), null);
-        call.say("Listing " + words + " for vhost \"" + call.vhost() + "\" ...");
-        new Listing(call, columns)
-                .addAll(answer.found(CtlException.noVhost(call.vhost())))
+    private static void listForVhost(Invocation invocation, String kind, String label, List<String> columns) {
+        NodeResponse response =
+                invocation.client().request("GET", PercentEncoding.path("vhosts", invocation.vhost(), kind), null);
+        invocation.printInfo("Listing " + label + " for vhost \"" + invocation.vhost() + "\" ...");
+        new Listing(invocation, columns)
+                .addAll(response.bodyOrThrow(CtlException.noVhost(invocation.vhost())))
                 .printList();
     }
 
-    private static Listing listOfUser(Invocation call, String kind, String words, List<String> columns) {
-        NodeResponse answer = call.client().ask("GET", PercentEncoding.path("users", call.argument(0), kind), null);
-        call.say("Listing " + words + " for user \"" + call.argument(0) + "\" ...");
-        return new Listing(call, columns).addAll(answer.found(UserVerbs.noSuchUser(call.argument(0))));
+    private static Listing listForUser(Invocation invocation, String kind, String label, List<String> columns) {
+        NodeResponse response =
+                invocation.client().request("GET", PercentEncoding.path("users", invocation.argument(0), kind), null);
+        invocation.printInfo("Listing " + label + " for user \"" + invocation.argument(0) + "\" ...");
+        return new Listing(invocation, columns)
+                .addAll(response.bodyOrThrow(UserVerbs.noSuchUser(invocation.argument(0))));
     }
 }

@@ -21,16 +21,16 @@ final class Pids {
     static String ofConnection(JsonNode connection) {
         return pid(
                 connection.path("node").asString(""),
-                connection.path("name").asString("") + ValueFormatter.plain(connection.path("connected_at")));
+                connection.path("name").asString("") + ValueFormatter.toPlainText(connection.path("connected_at")));
     }
 
     static String ofChannel(String node, String channelName) {
         return pid(node, channelName);
     }
 
-    private static String pid(String node, String what) {
+    private static String pid(String node, String identity) {
         CRC32 crc = new CRC32();
-        crc.update(what.getBytes(StandardCharsets.UTF_8));
+        crc.update(identity.getBytes(StandardCharsets.UTF_8));
         long value = crc.getValue();
         return "<" + node + "." + (value >>> 16) + "." + (value & 0xffff) + ".0>";
     }

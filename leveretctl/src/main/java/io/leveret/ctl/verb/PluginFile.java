@@ -24,78 +24,82 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path of {@code enabled_plugins}; null if the node reads none
  * @param listed what that file has
- * @param byVariables the optional plugins that something other than the file enables
- * @param offByVariables those that stay off whatever the file says
+ * @param enabledByEnvironment the optional plugins that something other than the file enables
+ * @param disabledByEnvironment those that stay off whatever the file says
  */
-record PluginFile(@Nullable Path path, List<String> listed, List<String> byVariables, List<String> offByVariables) {
+record PluginFile(
+        @Nullable Path path,
+        List<String> listed,
+        List<String> enabledByEnvironment,
+        List<String> disabledByEnvironment) {
 
     /** Without these, the node would warn that it has ports which the file does not ask for. */
-    private static final List<String> OF_NEW_FILE = List.of("rabbitmq_management", "rabbitmq_prometheus");
+    private static final List<String> DEFAULT_PLUGINS = List.of("rabbitmq_management", "rabbitmq_prometheus");
 
-    static PluginFile of(Invocation call) {
-        String named = call.option("enabled-plugins-file");
-        Path path = named == null ? EnabledPlugins.file(call.environment()) : Path.of(named);
+    static PluginFile of(Invocation invocation) {
+        String pathOption = invocation.option("enabled-plugins-file");
+        Path path = pathOption == null ? EnabledPlugins.file(invocation.environment()) : Path.of(pathOption);
         try {
-            List<String> listed = path == null || !Files.exists(path) ? OF_NEW_FILE : EnabledPlugins.read(path);
-            List<String> byVariables = new ArrayList<>(Plugins.optionalIn(call.environment()));
-            byVariables.removeAll(Plugins.optionalAmong(listed));
-            List<String> off = Plugins.OPTIONAL.keySet().stream()
-                    .filter(each -> "false".equals(call.environment().get(Plugins.OPTIONAL.get(each))))
+            List<String> listed = path == null || !Files.exists(path) ? DEFAULT_PLUGINS : EnabledPlugins.read(path);
+            List<String> enabledByEnvironment = new ArrayList<>(Plugins.optionalIn(invocation.environment()));
+            enabledByEnvironment.removeAll(Plugins.optionalAmong(listed));
+            List<String> disabled = Plugins.OPTIONAL.keySet().stream()
+                    .filter(each -> "false".equals(invocation.environment().get(Plugins.OPTIONAL.get(each))))
                     .toList();
-            return new PluginFile(path, listed, byVariables, off);
+            return new PluginFile(path, listed, enabledByEnvironment, disabled);
         } catch (InvalidSettingsException e) {
-            throw CtlException.error(CtlException.DATA, String.valueOf(e.getMessage()));
+            throw CtlException.error(CtlException.DATA_ERROR, String.valueOf(e.getMessage()));
         }
     }
 
     /** The optional plugins that the node has after its next start. */
     List<String> enabled() {
-        Set<String> all = new TreeSet<>(byVariables);
+        Set<String> all = new TreeSet<>(enabledByEnvironment);
         all.addAll(Plugins.optionalAmong(listed));
-        all.removeAll(offByVariables);
+        all.removeAll(disabledByEnvironment);
         return List.copyOf(all);
     }
 
     /** Writes the file, if that changes anything. As in RabbitMQ, Web STOMP goes when STOMP goes. */
-    PluginFile change(List<String> add, List<String> remove) {
-        for (String each : add) {
-            if (offByVariables.contains(each)) {
+    PluginFile change(List<String> toAdd, List<String> toRemove) {
+        for (String each : toAdd) {
+            if (disabledByEnvironment.contains(each)) {
                 throw CtlException.error(
                         CtlException.UNAVAILABLE,
                         Plugins.OPTIONAL.get(each) + "=false keeps " + each
                                 + " off. Change that variable, and restart the node.");
             }
         }
-        for (String each : remove) {
-            if (byVariables.contains(each)) {
+        for (String each : toRemove) {
+            if (enabledByEnvironment.contains(each)) {
                 throw CtlException.error(
                         CtlException.UNAVAILABLE,
                         each + " is enabled by " + Plugins.OPTIONAL.get(each)
                                 + " or RABBITMQ_PLUGINS. Change that variable, and restart the node.");
             }
         }
-        List<String> next = new ArrayList<>(listed);
-        next.removeIf(each -> Plugins.optionalAmong(List.of(each)).stream().anyMatch(remove::contains));
-        add.stream()
-                .filter(each -> !next.contains(each) && !byVariables.contains(each))
-                .forEach(next::add);
-        if (!next.equals(listed)) {
-            write(next);
+        List<String> updated = new ArrayList<>(listed);
+        updated.removeIf(each -> Plugins.optionalAmong(List.of(each)).stream().anyMatch(toRemove::contains));
+        toAdd.stream()
+                .filter(each -> !updated.contains(each) && !enabledByEnvironment.contains(each))
+                .forEach(updated::add);
+        if (!updated.equals(listed)) {
+            write(updated);
         }
-        return new PluginFile(path, next, byVariables, offByVariables);
+        return new PluginFile(path, updated, enabledByEnvironment, disabledByEnvironment);
     }
 
     /** While the file lists a plugin, it hides a variable that enables it, too. So this reads the settings again. */
-    void checkRemovedAreOff(PluginFile before, Invocation call) {
-        List<String> dropped = new ArrayList<>(before.enabled());
-        dropped.removeAll(enabled());
-        if (path == null || dropped.isEmpty()) {
+    void checkRemovedPluginsDisabled(PluginFile before, Invocation invocation) {
+        List<String> removed = new ArrayList<>(before.enabled());
+        removed.removeAll(enabled());
+        if (path == null || removed.isEmpty()) {
             return;
         }
-        Map<String, String> given = new HashMap<>(call.givenEnvironment());
-        given.put("RABBITMQ_ENABLED_PLUGINS_FILE", path.toString());
-        for (String each : Plugins.optionalIn(RabbitMqSettings.readUsable(given, RabbitMqSettings.hostName()))) {
-            if (dropped.contains(each)) {
+        Map<String, String> environment = new HashMap<>(invocation.rawEnvironment());
+        environment.put("RABBITMQ_ENABLED_PLUGINS_FILE", path.toString());
+        for (String each : Plugins.optionalIn(RabbitMqSettings.readUsable(environment, RabbitMqSettings.hostName()))) {
+            if (removed.contains(each)) {
                 throw CtlException.error(
                         CtlException.UNAVAILABLE,
                         each + " was removed from " + path + ", but is still enabled by " + Plugins.OPTIONAL.get(each)

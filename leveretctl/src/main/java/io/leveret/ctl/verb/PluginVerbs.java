@@ -27,7 +27,7 @@ final class PluginVerbs {
     private static final List<String> OPTIONAL = List.of(Plugins.STOMP, Plugins.WEB_STOMP);
 
     /** The plugins of RabbitMQ whose functions Leveret has. */
-    private static final List<String> PARTS = Plugins.with(OPTIONAL);
+    private static final List<String> SUPPORTED = Plugins.with(OPTIONAL);
 
     private PluginVerbs() {}
 
@@ -37,46 +37,46 @@ final class PluginVerbs {
                         .withArguments("[<pattern>]", 0, 1)
                         .withOptions(
                                 Option.flag("--minimal", "Prints only the names")
-                                        .or("-m"),
+                                        .withAlias("-m"),
                                 Option.flag("--enabled", "Lists only the enabled plugins")
-                                        .or("-E"),
+                                        .withAlias("-E"),
                                 Option.flag("--implicitly-enabled", "As --enabled")
-                                        .or("-e"),
+                                        .withAlias("-e"),
                                 Option.flag(
                                                 "--verbose",
                                                 "Accepted for compatibility with RabbitMQ; there are no further details")
-                                        .or("-v")),
+                                        .withAlias("-v")),
                 Verb.of(
                                 "directories",
                                 Group.PLUGINS,
                                 "Displays the enabled plugins file. There are no plugin directories",
-                                PluginVerbs::directories)
+                                PluginVerbs::printDirectories)
                         .withOptions(Option.ignored("--offline", ""), Option.ignored("--online", "")),
-                several("enable", "Enables one or more plugins", 0, PluginVerbs::enable),
-                several("disable", "Disables one or more plugins", 0, PluginVerbs::disable),
-                several("set", "Enables one or more plugins, disables the rest", 0, PluginVerbs::set),
-                several("is_enabled", "Health check that these plugins are enabled", 1, PluginVerbs::check));
+                multiPluginVerb("enable", "Enables one or more plugins", 0, PluginVerbs::enable),
+                multiPluginVerb("disable", "Disables one or more plugins", 0, PluginVerbs::disable),
+                multiPluginVerb("set", "Enables one or more plugins, disables the rest", 0, PluginVerbs::set),
+                multiPluginVerb("is_enabled", "Health check that these plugins are enabled", 1, PluginVerbs::check));
     }
 
-    private static Verb several(String name, String summary, int argumentsMin, Verb.Action action) {
+    private static Verb multiPluginVerb(String name, String summary, int minArguments, Verb.Action action) {
         return Verb.of(name, Group.PLUGINS, summary, action)
-                .withArguments("<plugin> [<plugin> ...]", argumentsMin, Verb.ANY_NUMBER)
+                .withArguments("<plugin> [<plugin> ...]", minArguments, Verb.ANY_NUMBER)
                 .withOptions(
                         Option.flag("--online", "Fails unless the node is running"),
                         Option.flag("--offline", "Asks no node"),
                         Option.flag("--all", "Stands for all plugins"));
     }
 
-    private static void list(Invocation call) {
-        String pattern = call.arguments().isEmpty() ? ".*" : call.argument(0);
-        List<String> enabled = Plugins.with(PluginFile.of(call).enabled());
-        List<String> running = running(call);
-        List<String> names = (call.has("enabled") || call.has("implicitly-enabled") ? enabled : PARTS)
-                .stream().filter(name -> isLike(name, pattern)).toList();
-        call.say("Listing plugins with pattern \"" + pattern + "\" ...");
-        if (call.isJson()) {
-            var json = ValueFormatter.NODES.objectNode();
-            json.put("format", call.has("minimal") ? "minimal" : "normal");
+    private static void list(Invocation invocation) {
+        String pattern = invocation.arguments().isEmpty() ? ".*" : invocation.argument(0);
+        List<String> enabled = Plugins.with(PluginFile.of(invocation).enabled());
+        List<String> running = fetchRunningPlugins(invocation);
+        List<String> names = (invocation.has("enabled") || invocation.has("implicitly-enabled") ? enabled : SUPPORTED)
+                .stream().filter(name -> matchesPattern(name, pattern)).toList();
+        invocation.printInfo("Listing plugins with pattern \"" + pattern + "\" ...");
+        if (invocation.isJson()) {
+            var json = ValueFormatter.NODE_FACTORY.objectNode();
+            json.put("format", invocation.has("minimal") ? "minimal" : "normal");
             var plugins = json.putArray("plugins");
             for (String name : names) {
                 ObjectNode plugin = plugins.addObject();
@@ -85,35 +85,36 @@ final class PluginVerbs {
                 plugin.put("running_version", running.contains(name) ? RabbitMq.VERSION : null);
                 plugin.put("version", RabbitMq.VERSION);
             }
-            call.print(json.put("status", running.isEmpty() ? "node_down" : "running"));
+            invocation.print(json.put("status", running.isEmpty() ? "node_down" : "running"));
             return;
         }
-        if (call.has("minimal")) {
-            names.forEach(call::print);
+        if (invocation.has("minimal")) {
+            names.forEach(invocation::print);
             return;
         }
-        call.say(" Configured: E = explicitly enabled; e = implicitly enabled");
-        call.say(" | Status: "
+        invocation.printInfo(" Configured: E = explicitly enabled; e = implicitly enabled");
+        invocation.printInfo(" | Status: "
                 + (running.isEmpty()
-                        ? "[failed to contact " + call.node() + " - status not shown]"
-                        : "* = running on " + call.node()));
-        call.say(" |/");
+                        ? "[failed to contact " + invocation.node() + " - status not shown]"
+                        : "* = running on " + invocation.node()));
+        invocation.printInfo(" |/");
         int width = names.stream().mapToInt(String::length).max().orElse(0);
         for (String name : names) {
             String state = "[" + (enabled.contains(name) ? "E" : " ") + (running.contains(name) ? "*" : " ") + "] ";
-            call.print(state + name + " ".repeat(width - name.length() + 1) + RabbitMq.VERSION);
+            invocation.print(state + name + " ".repeat(width - name.length() + 1) + RabbitMq.VERSION);
         }
     }
 
     /** The plugins of the node; none if it does not answer. While an image is built there is no node, and no secret. */
-    private static List<String> running(Invocation call) {
+    private static List<String> fetchRunningPlugins(Invocation invocation) {
         try {
-            call.client().get("/node");
-            JsonNode node = call.client()
-                    .ask("GET", PercentEncoding.path("nodes", call.node()), null)
+            invocation.client().get("/node");
+            JsonNode node = invocation
+                    .client()
+                    .request("GET", PercentEncoding.path("nodes", invocation.node()), null)
                     .body();
             return Plugins.with(node.path("enabled_plugins").values().stream()
-                    .map(each -> each.asString(""))
+                    .map(element -> element.asString(""))
                     .filter(OPTIONAL::contains)
                     .toList());
         } catch (NodeUnreachableException | CtlException e) {
@@ -121,140 +122,147 @@ final class PluginVerbs {
         }
     }
 
-    private static void directories(Invocation call) {
-        Path path = PluginFile.of(call).path();
+    private static void printDirectories(Invocation invocation) {
+        Path path = PluginFile.of(invocation).path();
         String file = path == null ? null : path.toString();
-        if (call.isJson()) {
-            call.print(ValueFormatter.NODES
+        if (invocation.isJson()) {
+            invocation.print(ValueFormatter.NODE_FACTORY
                     .objectNode()
                     .putNull("plugins_dir")
                     .putNull("plugins_expand_dir")
                     .put("enabled_plugins_file", file));
             return;
         }
-        call.say("Listing plugin directories used by node " + call.node());
-        call.print("Plugin archives directory: (none)");
-        call.print("Plugin expansion directory: (none)");
-        call.print("Enabled plugins file: " + (file == null ? "(none)" : file));
-        call.say("The plugins are part of Leveret. All but those for STOMP are always enabled.");
+        invocation.printInfo("Listing plugin directories used by node " + invocation.node());
+        invocation.print("Plugin archives directory: (none)");
+        invocation.print("Plugin expansion directory: (none)");
+        invocation.print("Enabled plugins file: " + (file == null ? "(none)" : file));
+        invocation.printInfo("The plugins are part of Leveret. All but those for STOMP are always enabled.");
     }
 
-    private static boolean isLike(String name, String pattern) {
+    private static boolean matchesPattern(String name, String pattern) {
         return new NamePattern("'" + pattern + "'", pattern).test(name);
     }
 
-    private static void enable(Invocation call) {
-        change(call, toEnable(call), List.of());
+    private static void enable(Invocation invocation) {
+        change(invocation, pluginsToEnable(invocation), List.of());
     }
 
-    private static void set(Invocation call) {
-        List<String> wanted = toEnable(call);
+    private static void set(Invocation invocation) {
+        List<String> requested = pluginsToEnable(invocation);
         List<String> others = new ArrayList<>(OPTIONAL);
-        others.removeAll(Plugins.optionalAmong(wanted));
-        change(call, wanted, others);
+        others.removeAll(Plugins.optionalAmong(requested));
+        change(invocation, requested, others);
     }
 
     /** The optional plugins among the arguments. */
-    private static List<String> toEnable(Invocation call) {
-        announce(call, "Enabling");
-        String missing = call.arguments().stream()
-                .filter(name -> !PARTS.contains(name))
+    private static List<String> pluginsToEnable(Invocation invocation) {
+        printHeader(invocation, "Enabling");
+        String missing = invocation.arguments().stream()
+                .filter(name -> !SUPPORTED.contains(name))
                 .map(name -> ":" + name)
                 .collect(Collectors.joining(", "));
         if (!missing.isEmpty()) {
             throw CtlException.error(
                     CtlException.SOFTWARE,
-                    "{:plugins_not_found, [" + missing + "]}\nLeveret does not support this plugin. '" + call.program()
-                            + " list' shows what it has.");
+                    "{:plugins_not_found, [" + missing + "]}\nLeveret does not support this plugin. '"
+                            + invocation.program() + " list' shows what it has.");
         }
-        boolean isAll = call.has("all") && PluginFile.of(call).path() != null;
-        return isAll
+        boolean enablesAll = invocation.has("all") && PluginFile.of(invocation).path() != null;
+        return enablesAll
                 ? OPTIONAL
-                : call.arguments().stream().filter(OPTIONAL::contains).toList();
+                : invocation.arguments().stream().filter(OPTIONAL::contains).toList();
     }
 
-    private static void disable(Invocation call) {
-        announce(call, "Disabling");
-        List<String> fixed = call.has("all")
+    private static void disable(Invocation invocation) {
+        printHeader(invocation, "Disabling");
+        List<String> builtIn = invocation.has("all")
                 ? Plugins.BUILT_IN
-                : call.arguments().stream().filter(Plugins.BUILT_IN::contains).toList();
-        if (!fixed.isEmpty()) {
+                : invocation.arguments().stream()
+                        .filter(Plugins.BUILT_IN::contains)
+                        .toList();
+        if (!builtIn.isEmpty()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
-                    "These plugins are part of Leveret and cannot be disabled: " + String.join(", ", fixed));
+                    "These plugins are part of Leveret and cannot be disabled: " + String.join(", ", builtIn));
         }
         change(
-                call,
+                invocation,
                 List.of(),
-                call.arguments().stream().filter(OPTIONAL::contains).toList());
+                invocation.arguments().stream().filter(OPTIONAL::contains).toList());
     }
 
-    private static void announce(Invocation call, String doing) {
+    private static void printHeader(Invocation invocation, String progressVerb) {
         // Dockerfiles and installers enable plugins before any node runs.
-        if (call.has("online")) {
-            call.client().get("/node");
+        if (invocation.has("online")) {
+            invocation.client().get("/node");
         }
-        call.say(doing + " plugins on node " + call.node() + ":");
-        call.arguments().forEach(call::say);
+        invocation.printInfo(progressVerb + " plugins on node " + invocation.node() + ":");
+        invocation.arguments().forEach(invocation::printInfo);
     }
 
-    private static void change(Invocation call, List<String> add, List<String> remove) {
-        PluginFile before = PluginFile.of(call);
-        PluginFile after = before.change(add, remove);
-        after.checkRemovedAreOff(before, call);
+    private static void change(Invocation invocation, List<String> toAdd, List<String> toRemove) {
+        PluginFile before = PluginFile.of(invocation);
+        PluginFile after = before.change(toAdd, toRemove);
+        after.checkRemovedPluginsDisabled(before, invocation);
         List<String> enabled = Plugins.with(after.enabled());
         boolean isChanged = !after.enabled().equals(before.enabled());
-        List<String> running = call.has("offline") || (add.isEmpty() && !isChanged) ? List.of() : running(call);
-        boolean isRestartDue = !running.isEmpty() && !running.equals(enabled);
-        if (isRestartDue) {
-            call.warn("Restart the process of " + call.node() + " to apply " + after.path()
+        List<String> running = invocation.has("offline") || (toAdd.isEmpty() && !isChanged)
+                ? List.of()
+                : fetchRunningPlugins(invocation);
+        boolean needsRestart = !running.isEmpty() && !running.equals(enabled);
+        if (needsRestart) {
+            invocation.warn("Restart the process of " + invocation.node() + " to apply " + after.path()
                     + ". Until then its ports stay as they are.");
         }
-        if (call.isJson()) {
-            var json = ValueFormatter.NODES.objectNode().put("mode", isChanged || isRestartDue ? "offline" : "online");
-            json.set("set", ValueFormatter.of(enabled));
+        if (invocation.isJson()) {
+            var json = ValueFormatter.NODE_FACTORY
+                    .objectNode()
+                    .put("mode", isChanged || needsRestart ? "offline" : "online");
+            json.set("set", ValueFormatter.toNode(enabled));
             json.putArray("started");
             json.putArray("stopped");
-            call.print(json);
+            invocation.print(json);
             return;
         }
-        call.say("The following plugins have been configured:");
-        enabled.forEach(name -> call.say("  " + name));
-        call.say("Applying plugin configuration to " + call.node() + "...");
-        call.say(
+        invocation.printInfo("The following plugins have been configured:");
+        enabled.forEach(name -> invocation.printInfo("  " + name));
+        invocation.printInfo("Applying plugin configuration to " + invocation.node() + "...");
+        invocation.printInfo(
                 isChanged
                         ? "Offline change; changes will take effect at broker restart."
                         : "Plugin configuration unchanged.");
     }
 
-    private static void check(Invocation call) {
-        if (!call.has("offline")) {
-            call.client().get("/node");
+    private static void check(Invocation invocation) {
+        if (!invocation.has("offline")) {
+            invocation.client().get("/node");
         }
-        List<String> asked = call.arguments();
-        call.say("Asking node " + call.node() + " if " + plugins(asked) + " enabled...");
-        boolean isNodeAsked = !call.has("offline") && asked.stream().anyMatch(OPTIONAL::contains);
-        List<String> enabled =
-                isNodeAsked ? running(call) : Plugins.with(PluginFile.of(call).enabled());
+        List<String> requested = invocation.arguments();
+        invocation.printInfo("Asking node " + invocation.node() + " if " + subjectPhrase(requested) + " enabled...");
+        boolean queriesNode = !invocation.has("offline") && requested.stream().anyMatch(OPTIONAL::contains);
+        List<String> enabled = queriesNode
+                ? fetchRunningPlugins(invocation)
+                : Plugins.with(PluginFile.of(invocation).enabled());
         List<String> missing =
-                asked.stream().filter(name -> !enabled.contains(name)).toList();
+                requested.stream().filter(name -> !enabled.contains(name)).toList();
         if (!missing.isEmpty()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
-                    capital(plugins(missing)) + " not enabled on node " + call.node()
+                    capitalize(subjectPhrase(missing)) + " not enabled on node " + invocation.node()
                             + ". Enabled plugins and dependencies: " + String.join(", ", enabled));
         }
-        String sentence = capital(plugins(asked)) + " enabled on node " + call.node();
-        call.tell(
-                sentence,
-                ValueFormatter.NODES.objectNode().put("message", sentence).put("result", "ok"));
+        String message = capitalize(subjectPhrase(requested)) + " enabled on node " + invocation.node();
+        invocation.printResult(
+                message,
+                ValueFormatter.NODE_FACTORY.objectNode().put("message", message).put("result", "ok"));
     }
 
-    private static String plugins(List<String> names) {
+    private static String subjectPhrase(List<String> names) {
         return names.size() == 1 ? "plugin " + names.get(0) + " is" : "plugins " + String.join(", ", names) + " are";
     }
 
-    private static String capital(String sentence) {
-        return Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1);
+    private static String capitalize(String message) {
+        return Character.toUpperCase(message.charAt(0)) + message.substring(1);
     }
 }

@@ -35,32 +35,33 @@ final class PolicyPreviewFormatter {
     /** What the change does to mirrors that its author may not expect. */
     static List<String> warnings(JsonNode preview) {
         List<String> warnings = new ArrayList<>();
-        for (Map.Entry<String, String> each : WARNINGS) {
-            long count = preview.path(each.getKey()).asLong(0);
+        for (Map.Entry<String, String> entry : WARNINGS) {
+            long count = preview.path(entry.getKey()).asLong(0);
             if (count > 0) {
-                warnings.add(each.getValue().formatted(count + (count == 1 ? " queue" : " queues")));
+                warnings.add(entry.getValue().formatted(count + (count == 1 ? " queue" : " queues")));
             }
         }
         return warnings;
     }
 
-    static String of(JsonNode preview) {
+    static String format(JsonNode preview) {
         List<String> lines = new ArrayList<>();
         lines.add("Queues that match: " + preview.path("matched").asLong(0));
         lines.add(
                 "Queues that the policy applies to: " + preview.path("applied").asLong(0));
-        for (Map.Entry<String, String> each : EFFECTS) {
-            long count = preview.path(each.getKey()).asLong(0);
+        for (Map.Entry<String, String> entry : EFFECTS) {
+            long count = preview.path(entry.getKey()).asLong(0);
             if (count > 0) {
-                lines.add(each.getValue() + ": " + count);
+                lines.add(entry.getValue() + ": " + count);
             }
         }
         preview.path("ties")
-                .forEach(tie -> lines.add(
-                        "Policy of equal priority on the same queues: " + ValueFormatter.plain(tie.path("with"))));
+                .forEach(tie -> lines.add("Policy of equal priority on the same queues: "
+                        + ValueFormatter.toPlainText(tie.path("with"))));
         for (JsonNode queue : preview.path("queues")) {
-            lines.add(ValueFormatter.plain(queue.path("name")) + ": " + ValueFormatter.plain(queue.path("before"))
-                    + " -> " + ValueFormatter.plain(queue.path("after")));
+            lines.add(ValueFormatter.toPlainText(queue.path("name")) + ": "
+                    + ValueFormatter.toPlainText(queue.path("before")) + " -> "
+                    + ValueFormatter.toPlainText(queue.path("after")));
         }
         return String.join("\n", lines);
     }

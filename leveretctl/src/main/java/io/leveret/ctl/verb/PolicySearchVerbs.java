@@ -29,12 +29,12 @@ final class PolicySearchVerbs {
                         "list_policies_with_classic_queue_mirroring",
                         Group.POLICIES,
                         "Lists the policies with ha-mode, in all virtual hosts",
-                        call -> list(call, "policies")),
+                        invocation -> list(invocation, "policies")),
                 Verb.of(
                         "list_operator_policies_with_classic_queue_mirroring",
                         Group.POLICIES,
                         "Lists the operator policies with ha-mode, in all virtual hosts",
-                        call -> list(call, "operator-policies")),
+                        invocation -> list(invocation, "operator-policies")),
                 Verb.of(
                         "check_if_cluster_has_classic_queue_mirroring_policy",
                         Group.MONITORING,
@@ -44,81 +44,88 @@ final class PolicySearchVerbs {
                                 "list_policies_that_match",
                                 Group.POLICIES,
                                 "Lists the policies that match a queue or exchange, the highest priority first",
-                                PolicySearchVerbs::matching)
+                                PolicySearchVerbs::listMatching)
                         .withArguments("<name>")
                         .withOptions(
                                 Option.VHOST,
-                                Option.value(
+                                Option.withValue(
                                         "--object-type", "<queue | exchange>", "The kind of object (default: queue)")));
     }
 
-    private static List<JsonNode> mirroring(Invocation call, String kind) {
-        return call.client().get("/" + kind).values().stream()
+    private static List<JsonNode> fetchMirroringPolicies(Invocation invocation, String kind) {
+        return invocation.client().get("/" + kind).values().stream()
                 .filter(policy -> policy.path("definition").has(PolicyKeys.HA_MODE))
                 .toList();
     }
 
-    private static void list(Invocation call, String kind) {
-        List<JsonNode> policies = mirroring(call, kind);
-        call.say("Listing " + kind.replace('-', ' ') + " with classic queue mirroring ...");
-        PolicyVerbs.print(call, policies);
+    private static void list(Invocation invocation, String kind) {
+        List<JsonNode> policies = fetchMirroringPolicies(invocation, kind);
+        invocation.printInfo("Listing " + kind.replace('-', ' ') + " with classic queue mirroring ...");
+        PolicyVerbs.print(invocation, policies);
     }
 
-    private static void check(Invocation call) {
-        List<JsonNode> policies = mirroring(call, "policies");
-        List<JsonNode> ofOperator = mirroring(call, "operator-policies");
-        call.say("Checking if cluster has any classic queue mirroring policy ...");
-        if (policies.isEmpty() && ofOperator.isEmpty()) {
-            call.tell("Cluster reported no policies that enable classic queue mirroring", HealthVerbs.result(call));
+    private static void check(Invocation invocation) {
+        List<JsonNode> policies = fetchMirroringPolicies(invocation, "policies");
+        List<JsonNode> operatorPolicies = fetchMirroringPolicies(invocation, "operator-policies");
+        invocation.printInfo("Checking if cluster has any classic queue mirroring policy ...");
+        if (policies.isEmpty() && operatorPolicies.isEmpty()) {
+            invocation.printResult(
+                    "Cluster reported no policies that enable classic queue mirroring",
+                    HealthVerbs.okResult(invocation));
             return;
         }
-        ObjectNode findings = ValueFormatter.NODES
+        ObjectNode findings = ValueFormatter.NODE_FACTORY
                 .objectNode()
                 .put("message", "Cluster reported policies enabling classic queue mirroring");
         findings.putArray("policies").addAll(policies);
-        findings.putArray("operator_policies").addAll(ofOperator);
-        throw call.failedCheck(
-                Stream.concat(lines("Policy", policies), lines("Operator policy", ofOperator))
+        findings.putArray("operator_policies").addAll(operatorPolicies);
+        throw invocation.checkFailure(
+                Stream.concat(
+                                describePolicies("Policy", policies),
+                                describePolicies("Operator policy", operatorPolicies))
                         .collect(Collectors.joining("\n")),
                 findings);
     }
 
-    private static Stream<String> lines(String kind, List<JsonNode> policies) {
+    private static Stream<String> describePolicies(String kind, List<JsonNode> policies) {
         return policies.stream()
-                .map(each -> kind + " " + each.path("name").asString("") + " enables classic queue mirroring");
+                .map(element -> kind + " " + element.path("name").asString("") + " enables classic queue mirroring");
     }
 
-    private static void matching(Invocation call) {
-        String type = call.options().getOrDefault("object-type", "queue");
+    private static void listMatching(Invocation invocation) {
+        String type = invocation.options().getOrDefault("object-type", "queue");
         if (!type.equals("queue") && !type.equals("exchange")) {
             throw UsageException.badArgument("--object-type must be queue or exchange");
         }
-        String name = call.argument(0);
-        NodeResponse object = call.client().ask("GET", PercentEncoding.path(type + "s", call.vhost(), name), null);
-        call.say("Listing policies that match " + type + " '" + name + "' in vhost '" + call.vhost() + "' ...");
-        boolean isQuorum = object.found(
-                        new CtlException(CtlException.DATA, "Object (queue, stream, exchange, etc) was not found"))
+        String name = invocation.argument(0);
+        NodeResponse response =
+                invocation.client().request("GET", PercentEncoding.path(type + "s", invocation.vhost(), name), null);
+        invocation.printInfo(
+                "Listing policies that match " + type + " '" + name + "' in vhost '" + invocation.vhost() + "' ...");
+        boolean isQuorum = response.bodyOrThrow(new CtlException(
+                        CtlException.DATA_ERROR, "Object (queue, stream, exchange, etc) was not found"))
                 .path("type")
                 .asString("")
                 .equals("quorum");
-        Predicate<ApplyTo> covers = type.equals("exchange")
+        Predicate<ApplyTo> appliesToObject = type.equals("exchange")
                 ? ApplyTo::coversExchanges
                 : isQuorum ? ApplyTo::coversQuorumQueues : ApplyTo::coversClassicQueues;
-        List<JsonNode> policies = call.client().get(PercentEncoding.path("policies", call.vhost())).values().stream()
-                .filter(each -> ApplyTo.of(each.path("apply-to").asString(""))
-                        .filter(covers)
-                        .isPresent())
-                .filter(each -> new NamePattern(
-                                "the pattern of " + each.path("name"),
-                                each.path("pattern").asString(""))
-                        .test(name))
-                .sorted(PolicyVerbs.BY_PRIORITY.reversed())
-                .toList();
-        if (call.isJson()) {
-            call.print(HealthVerbs.result(call)
-                    .set("policies", ValueFormatter.NODES.arrayNode().addAll(policies)));
+        List<JsonNode> policies =
+                invocation.client().get(PercentEncoding.path("policies", invocation.vhost())).values().stream()
+                        .filter(element -> ApplyTo.of(element.path("apply-to").asString(""))
+                                .filter(appliesToObject)
+                                .isPresent())
+                        .filter(element -> new NamePattern(
+                                        "the pattern of " + element.path("name"),
+                                        element.path("pattern").asString(""))
+                                .test(name))
+                        .sorted(PolicyVerbs.BY_PRIORITY.reversed())
+                        .toList();
+        if (invocation.isJson()) {
+            invocation.print(HealthVerbs.okResult(invocation)
+                    .set("policies", ValueFormatter.NODE_FACTORY.arrayNode().addAll(policies)));
         } else {
-            PolicyVerbs.print(call, policies);
+            PolicyVerbs.print(invocation, policies);
         }
     }
 }

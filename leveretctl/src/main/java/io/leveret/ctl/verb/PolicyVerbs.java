@@ -25,11 +25,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for policies and operator policies. */
 final class PolicyVerbs {
-    private static final Option PRIORITY = Option.value(
+    private static final Option PRIORITY = Option.withValue(
             "--priority",
             "<priority>",
             "Of the policies that match, the one with the highest priority applies (default: 0)");
-    private static final Option APPLY_TO = Option.value(
+    private static final Option APPLY_TO = Option.withValue(
             "--apply-to", "<apply-to>", "all (default), queues, classic_queues, quorum_queues or exchanges");
     private static final Option DRY_RUN =
             Option.flag("--dry-run", "Previews the effect on the queues, and changes nothing");
@@ -47,154 +47,158 @@ final class PolicyVerbs {
                                 "clear_operator_policy",
                                 Group.POLICIES,
                                 "Clears an operator policy",
-                                call -> clear(call, "operator-policies", "operator policy"))
+                                invocation -> clear(invocation, "operator-policies", "operator policy"))
                         .withArguments("<name>")
                         .withOptions(Option.VHOST, DRY_RUN),
                 Verb.of(
                                 "clear_policy",
                                 Group.POLICIES,
                                 "Clears (removes) a policy",
-                                call -> clear(call, "policies", "policy"))
+                                invocation -> clear(invocation, "policies", "policy"))
                         .withArguments("<name>")
                         .withOptions(Option.VHOST, DRY_RUN),
                 Verb.of(
                                 "list_operator_policies",
                                 Group.POLICIES,
                                 "Lists operator policy overrides for a virtual host",
-                                call -> list(call, "operator-policies", "operator policy overrides"))
+                                invocation -> list(invocation, "operator-policies", "operator policy overrides"))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "list_policies",
                                 Group.POLICIES,
                                 "Lists all policies in a virtual host",
-                                call -> list(call, "policies", "policies"))
+                                invocation -> list(invocation, "policies", "policies"))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "set_operator_policy",
                                 Group.POLICIES,
                                 "Sets an operator policy that overrides a subset of arguments in user policies",
-                                call -> set(call, "operator-policies", "operator policy override"))
+                                invocation -> set(invocation, "operator-policies", "operator policy override"))
                         .withArguments("<name> <pattern> <definition>")
                         .withOptions(Option.VHOST, PRIORITY, APPLY_TO, DRY_RUN),
                 Verb.of(
                                 "set_policy",
                                 Group.POLICIES,
                                 "Sets or updates a policy",
-                                call -> set(call, "policies", "policy"))
+                                invocation -> set(invocation, "policies", "policy"))
                         .withArguments("<name> <pattern> <definition>")
                         .withOptions(Option.VHOST, PRIORITY, APPLY_TO, DRY_RUN));
     }
 
-    private static void set(Invocation call, String kind, String word) {
-        String priority = call.options().getOrDefault("priority", "0");
-        String definition = call.argument(2);
-        call.client().get("/node");
-        if (!call.has("dry-run")) {
-            call.say("Setting " + word + " \"" + call.argument(0) + "\" for pattern \"" + call.argument(1) + "\" to \""
-                    + definition + "\" with priority \"" + priority + "\" for vhost \"" + call.vhost() + "\" ...");
+    private static void set(Invocation invocation, String kind, String label) {
+        String priority = invocation.options().getOrDefault("priority", "0");
+        String definition = invocation.argument(2);
+        invocation.client().get("/node");
+        if (!invocation.has("dry-run")) {
+            invocation.printInfo("Setting " + label + " \"" + invocation.argument(0) + "\" for pattern \""
+                    + invocation.argument(1) + "\" to \"" + definition + "\" with priority \"" + priority
+                    + "\" for vhost \"" + invocation.vhost() + "\" ...");
         }
-        ObjectNode body = ValueFormatter.NODES.objectNode();
-        body.put("pattern", call.argument(1));
-        body.set("definition", parsed(definition));
+        ObjectNode body = ValueFormatter.NODE_FACTORY.objectNode();
+        body.put("pattern", invocation.argument(1));
+        body.set("definition", parseJson(definition));
         body.put("priority", Integer.parseInt(priority));
-        body.put("apply-to", call.options().getOrDefault("apply-to", "all"));
-        NodeResponse preview = preview(
-                call,
+        body.put("apply-to", invocation.options().getOrDefault("apply-to", "all"));
+        NodeResponse preview = requestPreview(
+                invocation,
                 "POST",
                 PercentEncoding.path(kind, "preview"),
-                body.deepCopy().put("vhost", call.vhost()).put("name", call.argument(0)));
-        NodeResponse answer = call.has("dry-run")
+                body.deepCopy().put("vhost", invocation.vhost()).put("name", invocation.argument(0)));
+        NodeResponse response = invocation.has("dry-run")
                 ? Objects.requireNonNull(preview)
-                : call.client().ask("PUT", PercentEncoding.path(kind, call.vhost(), call.argument(0)), body);
-        if (answer.isMissing()) {
-            throw CtlException.noVhost(call.vhost());
+                : invocation
+                        .client()
+                        .request("PUT", PercentEncoding.path(kind, invocation.vhost(), invocation.argument(0)), body);
+        if (response.isMissing()) {
+            throw CtlException.noVhost(invocation.vhost());
         }
-        finish(call, answer, preview);
-        warnOfAbsentNodes(call, body.path("definition").path(PolicyKeys.HA_PARAMS));
+        printResult(invocation, response, preview);
+        warnAboutUnknownNodes(invocation, body.path("definition").path(PolicyKeys.HA_PARAMS));
     }
 
     /** A preview asks all nodes. One that hangs must not keep an operator from changing a policy. */
-    private static @Nullable NodeResponse preview(
-            Invocation call, String method, String path, @Nullable JsonNode body) {
+    private static @Nullable NodeResponse requestPreview(
+            Invocation invocation, String method, String path, @Nullable JsonNode body) {
         try {
-            return call.client().ask(method, path, body);
+            return invocation.client().request(method, path, body);
         } catch (CtlException timeout) {
-            if (call.has("dry-run")) {
+            if (invocation.has("dry-run")) {
                 throw timeout;
             }
-            call.warn("the effect on mirrors is unknown, because the preview timed out.");
+            invocation.warn("the effect on mirrors is unknown, because the preview timed out.");
             return null;
         }
     }
 
-    private static void warnOfAbsentNodes(Invocation call, JsonNode named) {
-        if (!named.isArray() || !call.isVerbose() || call.has("dry-run")) {
+    private static void warnAboutUnknownNodes(Invocation invocation, JsonNode policyNodes) {
+        if (!policyNodes.isArray() || !invocation.isVerbose() || invocation.has("dry-run")) {
             return;
         }
-        List<String> members = call.client().get("/nodes").values().stream()
-                .map(each -> each.path("name").asString())
+        List<String> members = invocation.client().get("/nodes").values().stream()
+                .map(element -> element.path("name").asString())
                 .toList();
-        named.values().stream()
+        policyNodes.values().stream()
                 .map(JsonNode::asString)
                 .filter(each -> !members.contains(each))
-                .forEach(each -> call.say(
+                .forEach(each -> invocation.printInfo(
                         "Warning: this cluster has no node " + each + ". It has " + String.join(", ", members)));
     }
 
-    private static void finish(Invocation call, NodeResponse answer, @Nullable NodeResponse preview) {
-        JsonNode result = ControlClient.accepted(answer).body();
-        if (call.has("dry-run")) {
-            call.say("Dry run: nothing was changed.");
-            call.tell(PolicyPreviewFormatter.of(result), result);
+    private static void printResult(Invocation invocation, NodeResponse response, @Nullable NodeResponse preview) {
+        JsonNode result = ControlClient.requireOk(response).body();
+        if (invocation.has("dry-run")) {
+            invocation.printInfo("Dry run: nothing was changed.");
+            invocation.printResult(PolicyPreviewFormatter.format(result), result);
         } else if (preview != null) {
-            PolicyPreviewFormatter.warnings(preview.body()).forEach(call::warn);
+            PolicyPreviewFormatter.warnings(preview.body()).forEach(invocation::warn);
         }
     }
 
     /** Parses an argument as JSON. */
-    static JsonNode parsed(String json) {
+    static JsonNode parseJson(String json) {
         try {
             return ControlClient.JSON.valueToTree(LenientJson.read(json));
-        } catch (NotJsonException fault) {
+        } catch (NotJsonException e) {
             throw CtlException.error(
-                    CtlException.UNAVAILABLE,
-                    "JSON decoding error. Reason: " + fault.getMessage() + QuoteHint.of(json));
+                    CtlException.UNAVAILABLE, "JSON decoding error. Reason: " + e.getMessage() + QuoteHint.of(json));
         }
     }
 
-    private static void clear(Invocation call, String kind, String word) {
-        call.client().get("/node");
-        String path = PercentEncoding.path(kind, call.vhost(), call.argument(0));
-        NodeResponse preview = preview(call, "GET", path + "/deletion", null);
-        NodeResponse answer;
-        if (call.has("dry-run")) {
-            answer = Objects.requireNonNull(preview);
+    private static void clear(Invocation invocation, String kind, String label) {
+        invocation.client().get("/node");
+        String path = PercentEncoding.path(kind, invocation.vhost(), invocation.argument(0));
+        NodeResponse preview = requestPreview(invocation, "GET", path + "/deletion", null);
+        NodeResponse response;
+        if (invocation.has("dry-run")) {
+            response = Objects.requireNonNull(preview);
         } else {
-            call.say("Clearing " + word + " \"" + call.argument(0) + "\" on vhost \"" + call.vhost() + "\" ...");
-            answer = call.client().ask("DELETE", path, null);
+            invocation.printInfo("Clearing " + label + " \"" + invocation.argument(0) + "\" on vhost \""
+                    + invocation.vhost() + "\" ...");
+            response = invocation.client().request("DELETE", path, null);
         }
-        if (answer.isMissing()) {
+        if (response.isMissing()) {
             throw CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist");
         }
-        finish(call, answer, preview);
+        printResult(invocation, response, preview);
     }
 
-    private static void list(Invocation call, String kind, String words) {
-        NodeResponse answer = call.client().ask("GET", PercentEncoding.path(kind, call.vhost()), null);
-        call.say("Listing " + words + " for vhost \"" + call.vhost() + "\" ...");
+    private static void list(Invocation invocation, String kind, String label) {
+        NodeResponse response =
+                invocation.client().request("GET", PercentEncoding.path(kind, invocation.vhost()), null);
+        invocation.printInfo("Listing " + label + " for vhost \"" + invocation.vhost() + "\" ...");
         print(
-                call,
-                answer.found(CtlException.noVhost(call.vhost())).values().stream()
+                invocation,
+                response.bodyOrThrow(CtlException.noVhost(invocation.vhost())).values().stream()
                         .sorted(BY_PRIORITY)
                         .toList());
     }
 
-    static void print(Invocation call, List<JsonNode> policies) {
-        Listing listing = new Listing(call, COLUMNS);
+    static void print(Invocation invocation, List<JsonNode> policies) {
+        Listing listing = new Listing(invocation, COLUMNS);
         policies.forEach(policy -> {
             Map<String, JsonNode> row = new HashMap<>();
             COLUMNS.forEach(column -> row.put(column, policy.path(column)));
-            row.put("definition", ValueFormatter.of(ValueFormatter.sortedJson(policy.path("definition"))));
+            row.put("definition", ValueFormatter.toNode(ValueFormatter.sortedJson(policy.path("definition"))));
             listing.add(row);
         });
         listing.printList();

@@ -25,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 final class ProcessVerbs {
     private static final int AWAIT_SECONDS = 300;
     /** A part of the command line of every node. It tells a node from another program with the same process id. */
-    private static final String PROGRAM = "node-service";
+    private static final String COMMAND_LINE_MARKER = "node-service";
 
     private ProcessVerbs() {}
 
@@ -35,7 +35,7 @@ final class ProcessVerbs {
                                 "shutdown",
                                 Group.NODES,
                                 "Stops the process of a node on this machine, and waits until it has exited",
-                                call -> stop(call, !call.has("no-wait")))
+                                invocation -> stop(invocation, !invocation.has("no-wait")))
                         .withOptions(
                                 Option.flag("--wait", "Waits until the process has exited (default)"),
                                 Option.flag("--no-wait", "Returns without waiting")),
@@ -52,73 +52,74 @@ final class ProcessVerbs {
                                 "Waits until a node on this machine has booted; fails if its process exits",
                                 ProcessVerbs::await)
                         .withArguments("[<pidfile>]", 0, 1)
-                        .withOptions(Option.value("--pid", "<pid>", "The process id, in place of a pid file")
-                                .or("-P")));
+                        .withOptions(Option.withValue("--pid", "<pid>", "The process id, in place of a pid file")
+                                .withAlias("-P")));
     }
 
-    private static void stop(Invocation call) {
+    private static void stop(Invocation invocation) {
         try {
-            stop(call, !call.arguments().isEmpty());
+            stop(invocation, !invocation.arguments().isEmpty());
         } catch (NodeUnreachableException e) {
-            if (!call.has("idempotent")) {
+            if (!invocation.has("idempotent")) {
                 throw e;
             }
-            call.print("Node " + call.node() + " is no longer running");
+            invocation.print("Node " + invocation.node() + " is no longer running");
         }
     }
 
-    private static void stop(Invocation call, boolean isAwaited) {
-        ProcessHandle process = running(call);
-        call.say("Stopping and halting node " + call.node() + " ...");
+    private static void stop(Invocation invocation, boolean waitForExit) {
+        ProcessHandle process = findNodeProcess(invocation);
+        invocation.printInfo("Stopping and halting node " + invocation.node() + " ...");
         process.destroy();
-        if (isAwaited && !Await.until(Await.seconds(call, AWAIT_SECONDS), () -> !process.isAlive())) {
+        if (waitForExit && !Await.until(Await.timeoutSeconds(invocation, AWAIT_SECONDS), () -> !process.isAlive())) {
             throw CtlException.error(
                     CtlException.TIMED_OUT,
                     Causes.timedOut(
-                            "waiting for process " + process.pid() + " of node " + call.node() + " to exit",
-                            Duration.ofSeconds(Await.seconds(call, AWAIT_SECONDS))));
+                            "waiting for process " + process.pid() + " of node " + invocation.node() + " to exit",
+                            Duration.ofSeconds(Await.timeoutSeconds(invocation, AWAIT_SECONDS))));
         }
     }
 
     /** The process of the node, by a pid file or by what the node says. */
-    private static ProcessHandle running(Invocation call) {
-        String pid = call.arguments().isEmpty()
-                ? toldPid(call)
-                : pidIn(Path.of(call.argument(0)))
+    private static ProcessHandle findNodeProcess(Invocation invocation) {
+        String pid = invocation.arguments().isEmpty()
+                ? fetchPid(invocation)
+                : readPidFile(Path.of(invocation.argument(0)))
                         .orElseThrow(() -> CtlException.error(
-                                CtlException.UNAVAILABLE, "there is no process id in " + call.argument(0)));
-        return process(pid)
+                                CtlException.UNAVAILABLE, "there is no process id in " + invocation.argument(0)));
+        return findProcess(pid)
                 .filter(process -> isNode(process.pid()))
                 .orElseThrow(() -> CtlException.error(
                         CtlException.UNAVAILABLE,
-                        "node " + call.node() + " has the process id " + pid
+                        "node " + invocation.node() + " has the process id " + pid
                                 + ", which is not a node on this machine. Run the command where the node runs."));
     }
 
-    private static String toldPid(Invocation call) {
-        JsonNode runtime = call.client().get("/node/runtime");
+    private static String fetchPid(Invocation invocation) {
+        JsonNode runtime = invocation.client().get("/node/runtime");
         String host = runtime.path("host").asString("");
         // In containers all nodes have the same process id, so this would stop the wrong one.
         if (!host.equals(RabbitMqSettings.hostName())) {
             throw CtlException.error(
-                    CtlException.UNAVAILABLE, "node " + call.node() + " runs on " + host + ". Run the command there.");
+                    CtlException.UNAVAILABLE,
+                    "node " + invocation.node() + " runs on " + host + ". Run the command there.");
         }
         return runtime.path("pid").asString("");
     }
 
-    private static Optional<ProcessHandle> process(String pid) {
+    private static Optional<ProcessHandle> findProcess(String pid) {
         return pid.matches("[1-9][0-9]{0,9}") ? ProcessHandle.of(Long.parseLong(pid)) : Optional.empty();
     }
 
     private static boolean isNode(long pid) {
         try {
-            return Files.readString(Path.of("/proc/" + pid + "/cmdline")).contains(PROGRAM);
+            return Files.readString(Path.of("/proc/" + pid + "/cmdline")).contains(COMMAND_LINE_MARKER);
         } catch (IOException e) {
             return false;
         }
     }
 
-    private static Optional<String> pidIn(Path file) {
+    private static Optional<String> readPidFile(Path file) {
         try {
             return Optional.of(Files.readString(file).strip()).filter(text -> !text.isEmpty());
         } catch (IOException e) {
@@ -126,40 +127,41 @@ final class ProcessVerbs {
         }
     }
 
-    private static void await(Invocation call) {
-        String given = call.option("pid");
-        if (given == null && call.arguments().isEmpty()) {
+    private static void await(Invocation invocation) {
+        String pidOption = invocation.option("pid");
+        if (pidOption == null && invocation.arguments().isEmpty()) {
             throw new UsageException("Error (argument validation): \"No pid or pidfile specified\"");
         }
-        int seconds = Await.seconds(call, AWAIT_SECONDS);
-        String pid = given == null ? pidOnceWritten(call, seconds) : given;
-        call.say("Waiting for node '" + call.node() + "' while OS process '" + pid + "' is running");
+        int seconds = Await.timeoutSeconds(invocation, AWAIT_SECONDS);
+        String pid = pidOption == null ? awaitPidFile(invocation, seconds) : pidOption;
+        invocation.printInfo("Waiting for node '" + invocation.node() + "' while OS process '" + pid + "' is running");
         boolean isUp = Await.until(seconds, () -> {
-            if (process(pid).isEmpty()) {
+            if (findProcess(pid).isEmpty()) {
                 throw CtlException.error(CtlException.UNAVAILABLE, "process_not_running");
             }
-            return call.client().isRunning();
+            return invocation.client().isRunning();
         });
         if (!isUp) {
-            throw timedOut(call, seconds);
+            throw timeoutError(invocation, seconds);
         }
-        call.say("Applications 'rabbit_and_plugins' are running on node '" + call.node() + "'");
+        invocation.printInfo("Applications 'rabbit_and_plugins' are running on node '" + invocation.node() + "'");
     }
 
-    private static String pidOnceWritten(Invocation call, int seconds) {
-        Path file = Path.of(call.argument(0));
-        call.say("Waiting for pid file '" + file + "' to appear");
-        if (!Await.until(seconds, () -> pidIn(file).isPresent())) {
-            throw timedOut(call, seconds);
+    private static String awaitPidFile(Invocation invocation, int seconds) {
+        Path file = Path.of(invocation.argument(0));
+        invocation.printInfo("Waiting for pid file '" + file + "' to appear");
+        if (!Await.until(seconds, () -> readPidFile(file).isPresent())) {
+            throw timeoutError(invocation, seconds);
         }
-        String pid = pidIn(file).orElse("");
-        call.say("pid is " + pid);
+        String pid = readPidFile(file).orElse("");
+        invocation.printInfo("pid is " + pid);
         return pid;
     }
 
-    private static CtlException timedOut(Invocation call, int seconds) {
+    private static CtlException timeoutError(Invocation invocation, int seconds) {
         return new CtlException(
                 CtlException.TIMED_OUT,
-                "Error: operation wait on node " + call.node() + " timed out. Timeout value used: " + seconds * 1000L);
+                "Error: operation wait on node " + invocation.node() + " timed out. Timeout value used: "
+                        + seconds * 1000L);
     }
 }

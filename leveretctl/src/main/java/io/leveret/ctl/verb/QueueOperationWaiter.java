@@ -20,26 +20,27 @@ final class QueueOperationWaiter {
     private QueueOperationWaiter() {}
 
     /** Waits until all mirrors are in sync, for as long as one of them is synchronising. */
-    static void untilInSync(Invocation call, String path) {
-        long begun = System.nanoTime();
-        long active = begun;
+    static void awaitInSync(Invocation invocation, String path) {
+        long startNanos = System.nanoTime();
+        long lastActiveNanos = startNanos;
         while (true) {
-            List<JsonNode> open =
-                    Await.result(REPORT_SECONDS, () -> outOfSync(call, path), QueueOperationWaiter::isSettled);
-            if (open.isEmpty()) {
+            List<JsonNode> unsynced = Await.retry(
+                    REPORT_SECONDS, () -> fetchUnsyncedReplicas(invocation, path), QueueOperationWaiter::noneRunning);
+            if (unsynced.isEmpty()) {
                 return;
             }
-            String states = open.stream().map(QueueOperationWaiter::state).collect(Collectors.joining("; "));
-            if (open.stream().anyMatch(each -> each.has("sync"))) {
-                active = System.nanoTime();
+            String states =
+                    unsynced.stream().map(QueueOperationWaiter::describeReplica).collect(Collectors.joining("; "));
+            if (unsynced.stream().anyMatch(element -> element.has("sync"))) {
+                lastActiveNanos = System.nanoTime();
             }
-            if (isSettled(open) || secondsSince(active) >= IDLE_SECONDS) {
+            if (noneRunning(unsynced) || secondsSince(lastActiveNanos) >= IDLE_SECONDS) {
                 throw CtlException.error(CtlException.UNAVAILABLE, "not all mirrors are synchronised: " + states);
             }
-            List<String> alarms = AlarmVerbs.inEffect(call);
-            report(
-                    call,
-                    begun,
+            List<String> alarms = AlarmVerbs.activeAlarms(invocation);
+            reportProgress(
+                    invocation,
+                    startNanos,
                     alarms.isEmpty()
                             ? states
                             : states + ". An alarm delays synchronisation until it clears: "
@@ -47,17 +48,17 @@ final class QueueOperationWaiter {
         }
     }
 
-    private static List<JsonNode> outOfSync(Invocation call, String path) {
-        return call.client().get(path).path("replication").path("replicas").values().stream()
-                .filter(each -> !each.path("in_sync").asBoolean())
+    private static List<JsonNode> fetchUnsyncedReplicas(Invocation invocation, String path) {
+        return invocation.client().get(path).path("replication").path("replicas").values().stream()
+                .filter(element -> !element.path("in_sync").asBoolean())
                 .toList();
     }
 
-    private static boolean isSettled(List<JsonNode> open) {
-        return open.stream().noneMatch(each -> each.path("running").asBoolean());
+    private static boolean noneRunning(List<JsonNode> unsynced) {
+        return unsynced.stream().noneMatch(element -> element.path("running").asBoolean());
     }
 
-    private static String state(JsonNode replica) {
+    private static String describeReplica(JsonNode replica) {
         JsonNode sync = replica.path("sync");
         return replica.path("node").asString() + " is " + replica.path("state").asString()
                 + (sync.isObject()
@@ -67,47 +68,51 @@ final class QueueOperationWaiter {
     }
 
     /** Begins a rebalance, and waits until its replicas and leaders have moved. */
-    static void rebalance(Invocation call, String query) {
-        ControlClient.accepted(
-                call.client().ask("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null));
-        long begun = System.nanoTime();
+    static void rebalance(Invocation invocation, String query) {
+        ControlClient.requireOk(
+                invocation.client().request("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null));
+        long startNanos = System.nanoTime();
         while (true) {
-            NodeResponse answer = Await.result(
+            NodeResponse response = Await.retry(
                     REPORT_SECONDS,
-                    () -> call.client().ask("GET", "/rebalance/progress", null),
+                    () -> invocation.client().request("GET", "/rebalance/progress", null),
                     each -> !each.isOk() || each.body().path("ended").asBoolean());
-            if (answer.isMissing()) {
-                call.say("The rebalance continues in the background: nodes before 1.0.0 do not report its progress");
+            if (response.isMissing()) {
+                invocation.printInfo(
+                        "The rebalance continues in the background: nodes before 1.0.0 do not report its progress");
                 return;
             }
-            JsonNode progress = ControlClient.accepted(answer).body();
-            int replicas = progress.path("replicas_planned").asInt(0);
-            String moved = "Moved "
-                    + (replicas == 0 ? "" : progress.path("replicas_moved") + " of " + replicas + " replicas and ")
+            JsonNode progress = ControlClient.requireOk(response).body();
+            int plannedReplicas = progress.path("replicas_planned").asInt(0);
+            String summary = "Moved "
+                    + (plannedReplicas == 0
+                            ? ""
+                            : progress.path("replicas_moved") + " of " + plannedReplicas + " replicas and ")
                     + progress.path("moved") + " of " + progress.path("planned") + " queue leaders";
             if (progress.path("ended").asBoolean()) {
-                progress.path("notes").forEach(note -> call.say(note.asString("")));
+                progress.path("notes").forEach(note -> invocation.printInfo(note.asString("")));
                 if (progress.path("moved").asInt() < progress.path("planned").asInt()
-                        || progress.path("replicas_moved").asInt(0) < replicas) {
+                        || progress.path("replicas_moved").asInt(0) < plannedReplicas) {
                     throw CtlException.error(
                             CtlException.UNAVAILABLE,
-                            moved + ". Check that the mirrors are in sync, and run this again");
+                            summary + ". Check that the mirrors are in sync, and run this again");
                 }
-                call.say(progress.path("planned").asInt() + replicas == 0 ? "No leader needs to move" : moved);
+                invocation.printInfo(
+                        progress.path("planned").asInt() + plannedReplicas == 0 ? "No leader needs to move" : summary);
                 return;
             }
-            report(call, begun, moved);
+            reportProgress(invocation, startNanos, summary);
         }
     }
 
-    private static void report(Invocation call, long begun, String state) {
-        int seconds = Await.seconds(call, -1);
-        if (seconds >= 0 && secondsSince(begun) >= seconds) {
+    private static void reportProgress(Invocation invocation, long startNanos, String state) {
+        int seconds = Await.timeoutSeconds(invocation, -1);
+        if (seconds >= 0 && secondsSince(startNanos) >= seconds) {
             throw new CtlException(
                     CtlException.TIMED_OUT,
                     "Error: timed out after " + seconds + " seconds, and the work continues. " + state);
         }
-        call.say(state + " ...");
+        invocation.printInfo(state + " ...");
     }
 
     private static long secondsSince(long nanos) {

@@ -51,18 +51,18 @@ final class QueueVerbs {
                                 QueueVerbs::rebalance)
                         .withArguments("[all]", 0, 1)
                         .withOptions(
-                                Option.value(
+                                Option.withValue(
                                         "--by",
                                         "<number | load>",
                                         "Balances the number of queues (default) or their load"),
                                 Option.flag("--leaders-only", "Moves no replicas, so no data is copied"),
                                 Option.flag("--dry-run", "Lists the moves, and changes nothing"),
                                 Option.flag("--cancel", "Cancels a rebalance that is moving replicas"),
-                                Option.value(
+                                Option.withValue(
                                         "--vhost-pattern",
                                         "<pattern>",
                                         "Moves only queues of the virtual hosts that match this regular expression"),
-                                Option.value(
+                                Option.withValue(
                                         "--queue-pattern",
                                         "<pattern>",
                                         "Moves only the queues that match this regular expression")),
@@ -71,48 +71,50 @@ final class QueueVerbs {
                         .withOptions(
                                 Option.VHOST,
                                 Option.flag("--if-empty", "Deletes the queue only if it has no messages")
-                                        .or("-e"),
+                                        .withAlias("-e"),
                                 Option.flag("--if-unused", "Deletes the queue only if it has no consumers")
-                                        .or("-u")),
+                                        .withAlias("-u")),
                 Verb.of("purge_queue", Group.QUEUES, "Purges a queue (removes all messages in it)", QueueVerbs::purge)
                         .withArguments("<queue>")
                         .withOptions(Option.VHOST));
     }
 
-    private static String path(Invocation call, String... more) {
-        return PercentEncoding.path("queues", call.vhost(), call.argument(0)) + PercentEncoding.path(more);
+    private static String path(Invocation invocation, String... segments) {
+        return PercentEncoding.path("queues", invocation.vhost(), invocation.argument(0))
+                + PercentEncoding.path(segments);
     }
 
-    private static String named(Invocation call, String preposition) {
-        return "queue '" + call.argument(0) + "' " + preposition + " vhost '" + call.vhost() + "'";
+    private static String describeQueue(Invocation invocation, String preposition) {
+        return "queue '" + invocation.argument(0) + "' " + preposition + " vhost '" + invocation.vhost() + "'";
     }
 
-    private static void sync(Invocation call) {
-        NodeResponse queue = call.client().ask("GET", path(call), null);
-        call.say("Synchronising " + named(call, "in") + " ...");
-        JsonNode view = ControlClient.accepted(queue).body();
+    private static void sync(Invocation invocation) {
+        NodeResponse queue = invocation.client().request("GET", path(invocation), null);
+        invocation.printInfo("Synchronising " + describeQueue(invocation, "in") + " ...");
+        JsonNode view = ControlClient.requireOk(queue).body();
         if (!view.has("slave_nodes")) {
             throw CtlException.error(CtlException.UNAVAILABLE, "not_mirrored");
         }
-        ControlClient.accepted(call.client().ask("POST", path(call, "actions"), action("sync")));
-        QueueOperationWaiter.untilInSync(call, path(call));
+        ControlClient.requireOk(invocation.client().request("POST", path(invocation, "actions"), actionBody("sync")));
+        QueueOperationWaiter.awaitInSync(invocation, path(invocation));
     }
 
-    private static void cancelSync(Invocation call) {
-        NodeResponse queue = call.client().ask("GET", path(call), null);
-        call.say("Stopping synchronising " + named(call, "in") + " ...");
-        boolean isSyncing = ControlClient.accepted(queue).body().path("replication").path("replicas").values().stream()
+    private static void cancelSync(Invocation invocation) {
+        NodeResponse queue = invocation.client().request("GET", path(invocation), null);
+        invocation.printInfo("Stopping synchronising " + describeQueue(invocation, "in") + " ...");
+        boolean isSyncing = ControlClient.requireOk(queue).body().path("replication").path("replicas").values().stream()
                 .anyMatch(replica -> replica.has("sync"));
         if (!isSyncing) {
-            call.print("not_syncing");
+            invocation.print("not_syncing");
             return;
         }
-        ControlClient.accepted(call.client().ask("POST", path(call, "actions"), action("cancel_sync")));
+        ControlClient.requireOk(
+                invocation.client().request("POST", path(invocation, "actions"), actionBody("cancel_sync")));
     }
 
-    private static void trace(Invocation call) {
-        call.say("Waiting for the next message of " + named(call, "in") + " ...");
-        JsonNode steps = ControlClient.accepted(call.client().ask("GET", path(call, "trace"), null))
+    private static void trace(Invocation invocation) {
+        invocation.printInfo("Waiting for the next message of " + describeQueue(invocation, "in") + " ...");
+        JsonNode steps = ControlClient.requireOk(invocation.client().request("GET", path(invocation, "trace"), null))
                 .body()
                 .path("steps");
         if (steps.isEmpty()) {
@@ -120,77 +122,79 @@ final class QueueVerbs {
                     CtlException.UNAVAILABLE,
                     "Timed out waiting for a message. Run this while a client publishes to the queue");
         }
-        if (call.isJson()) {
-            call.print(steps);
+        if (invocation.isJson()) {
+            invocation.print(steps);
             return;
         }
-        for (JsonNode each : steps) {
-            JsonNode micros = each.path("micros");
+        for (JsonNode element : steps) {
+            JsonNode micros = element.path("micros");
             String time =
                     micros.isNumber() ? String.format(Locale.ROOT, "%.3f ms", micros.asLong() / 1000.0) : "not yet";
-            call.print("%12s  %s  %s"
+            invocation.print("%12s  %s  %s"
                     .formatted(
                             time,
-                            each.path("node").asString(),
-                            each.path("what").asString()));
+                            element.path("node").asString(),
+                            element.path("what").asString()));
         }
     }
 
-    private static ObjectNode action(String word) {
-        return ValueFormatter.NODES.objectNode().put("action", word);
+    private static ObjectNode actionBody(String name) {
+        return ValueFormatter.NODE_FACTORY.objectNode().put("action", name);
     }
 
-    private static void rebalance(Invocation call) {
-        call.client().get("/node");
-        if (call.has("cancel")) {
-            RebalanceRequests.cancel(call);
+    private static void rebalance(Invocation invocation) {
+        invocation.client().get("/node");
+        if (invocation.has("cancel")) {
+            RebalanceRequests.cancel(invocation);
             return;
         }
-        call.say(call.has("dry-run") ? "Planning a rebalance ..." : "Rebalancing queues ...");
-        if (!call.arguments().isEmpty() && !call.argument(0).equals("all")) {
-            call.say("The type '" + call.argument(0) + "' has no effect: select queues with --queue-pattern");
+        invocation.printInfo(invocation.has("dry-run") ? "Planning a rebalance ..." : "Rebalancing queues ...");
+        if (!invocation.arguments().isEmpty() && !invocation.argument(0).equals("all")) {
+            invocation.printInfo(
+                    "The type '" + invocation.argument(0) + "' has no effect: select queues with --queue-pattern");
         }
         String query = Stream.of("by", "vhost-pattern", "queue-pattern")
-                .filter(call::has)
-                .map(name -> name + "=" + PercentEncoding.encode(call.options().getOrDefault(name, "")))
+                .filter(invocation::has)
+                .map(name ->
+                        name + "=" + PercentEncoding.encode(invocation.options().getOrDefault(name, "")))
                 .collect(Collectors.joining("&"));
-        if (call.has("leaders-only")) {
+        if (invocation.has("leaders-only")) {
             query += (query.isEmpty() ? "" : "&") + "leaders-only=true";
         }
-        if (call.has("dry-run")) {
-            RebalanceRequests.preview(call, query);
+        if (invocation.has("dry-run")) {
+            RebalanceRequests.preview(invocation, query);
         } else {
-            QueueOperationWaiter.rebalance(call, query);
+            QueueOperationWaiter.rebalance(invocation, query);
         }
     }
 
-    private static void delete(Invocation call) {
-        NodeResponse queue = call.client().ask("GET", path(call), null);
-        String condition = (call.has("if-empty") ? " if queue is empty" : "")
-                + (call.has("if-empty") && call.has("if-unused") ? " and" : "")
-                + (call.has("if-unused") ? " if queue is unused" : "");
-        call.say("Deleting " + named(call, "on") + condition + " ...");
-        JsonNode ready = queue.found(CtlException.error(CtlException.USAGE, "Queue not found"))
+    private static void delete(Invocation invocation) {
+        NodeResponse queue = invocation.client().request("GET", path(invocation), null);
+        String condition = (invocation.has("if-empty") ? " if queue is empty" : "")
+                + (invocation.has("if-empty") && invocation.has("if-unused") ? " and" : "")
+                + (invocation.has("if-unused") ? " if queue is unused" : "");
+        invocation.printInfo("Deleting " + describeQueue(invocation, "on") + condition + " ...");
+        JsonNode readyCount = queue.bodyOrThrow(CtlException.error(CtlException.USAGE, "Queue not found"))
                 .path("messages_ready");
-        String query = "?if-empty=" + call.has("if-empty") + "&if-unused=" + call.has("if-unused");
-        NodeResponse answer = call.client().ask("DELETE", path(call) + query, null);
-        if (answer.isMissing()) {
+        String query = "?if-empty=" + invocation.has("if-empty") + "&if-unused=" + invocation.has("if-unused");
+        NodeResponse response = invocation.client().request("DELETE", path(invocation) + query, null);
+        if (response.isMissing()) {
             throw CtlException.error(CtlException.USAGE, "Queue not found");
         }
-        if (answer.reason().contains("not empty")) {
+        if (response.reason().contains("not empty")) {
             throw CtlException.error(CtlException.USAGE, "Queue is not empty");
         }
-        if (answer.reason().contains("in use")) {
+        if (response.reason().contains("in use")) {
             throw CtlException.error(CtlException.USAGE, "Queue is in use");
         }
-        ControlClient.accepted(answer);
-        String count = ready.isNumber() ? ready.asString() : "an unknown number of";
-        call.conclude("Queue was successfully deleted with " + count + " ready messages");
+        ControlClient.requireOk(response);
+        String count = readyCount.isNumber() ? readyCount.asString() : "an unknown number of";
+        invocation.printOutcome("Queue was successfully deleted with " + count + " ready messages");
     }
 
-    private static void purge(Invocation call) {
-        call.client().get("/node");
-        call.say("Purging " + named(call, "in") + " ...");
-        ControlClient.accepted(call.client().ask("DELETE", path(call, "contents"), null));
+    private static void purge(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Purging " + describeQueue(invocation, "in") + " ...");
+        ControlClient.requireOk(invocation.client().request("DELETE", path(invocation, "contents"), null));
     }
 }

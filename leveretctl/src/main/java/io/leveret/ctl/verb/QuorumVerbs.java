@@ -25,7 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands that RabbitMQ has for quorum queues. Here they work for every queue. */
 final class QuorumVerbs {
-    private static final int SHOWN_BYTES_MAX = 1_000;
+    private static final int MAX_PRINTED_PAYLOAD_BYTES = 1_000;
 
     private QuorumVerbs() {}
 
@@ -52,68 +52,72 @@ final class QuorumVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    private static JsonNode queue(Invocation call) {
-        return call.client().get(PercentEncoding.path("queues", call.vhost(), call.argument(0)));
+    private static JsonNode fetchQueue(Invocation invocation) {
+        return invocation.client().get(PercentEncoding.path("queues", invocation.vhost(), invocation.argument(0)));
     }
 
-    private static void status(Invocation call) {
-        call.say("Status of quorum queue " + call.argument(0) + " on node " + call.node() + " ...");
+    private static void status(Invocation invocation) {
+        invocation.printInfo(
+                "Status of quorum queue " + invocation.argument(0) + " on node " + invocation.node() + " ...");
         List<String> columns = new ArrayList<>(List.of("node", "role", "state"));
-        JsonNode replicas = replicas(queue(call));
-        if (call.isJson()) {
+        JsonNode replicas = replicas(fetchQueue(invocation));
+        if (invocation.isJson()) {
             columns.addAll(List.of("Node Name", "Raft State", "Membership"));
-            for (JsonNode each : replicas) {
+            for (JsonNode element : replicas) {
                 ControlClient.JSON
-                        .treeToValue(each, ReplicaView.class)
+                        .treeToValue(element, ReplicaView.class)
                         .asQuorumMember()
-                        .forEach(((ObjectNode) each)::put);
+                        .forEach(((ObjectNode) element)::put);
             }
         }
-        new Listing(call, columns).addAll(replicas).printList();
+        new Listing(invocation, columns).addAll(replicas).printList();
     }
 
     private static JsonNode replicas(JsonNode queue) {
         return queue.path("replication").path("replicas");
     }
 
-    private static void checkInitialSync(Invocation call) {
-        List<JsonNode> behind = call.client().get("/queues?disable_stats=true").values().stream()
+    private static void checkInitialSync(Invocation invocation) {
+        List<JsonNode> laggingQueues = invocation.client().get("/queues?disable_stats=true").values().stream()
                 .filter(queue -> queue.path("type").asString("").equals("quorum"))
                 .filter(queue -> replicas(queue).values().stream()
-                        .anyMatch(each -> each.path("node").asString("").equals(call.node())
-                                && !each.path("in_sync").asBoolean(false)))
+                        .anyMatch(element -> element.path("node").asString("").equals(invocation.node())
+                                && !element.path("in_sync").asBoolean(false)))
                 .toList();
-        call.say("Checking if node " + call.node() + " runs promotable replicas of any queues ...");
-        if (!behind.isEmpty()) {
-            ObjectNode findings = HealthVerbs.result(call);
+        invocation.printInfo("Checking if node " + invocation.node() + " runs promotable replicas of any queues ...");
+        if (!laggingQueues.isEmpty()) {
+            ObjectNode findings = HealthVerbs.okResult(invocation);
             ArrayNode queues = findings.putArray("queues");
-            behind.forEach(queue -> queues.addObject()
+            laggingQueues.forEach(queue -> queues.addObject()
                     .put("name", queue.path("name").asString(""))
                     .put("virtual_host", queue.path("vhost").asString(""))
-                    .put("readable_name", HealthVerbs.readable(queue)));
-            throw call.failedCheck(
-                    behind.stream()
-                            .map(queue -> HealthVerbs.readable(queue) + " is not synchronised on node " + call.node())
+                    .put("readable_name", HealthVerbs.describeQueue(queue)));
+            throw invocation.checkFailure(
+                    laggingQueues.stream()
+                            .map(queue -> HealthVerbs.describeQueue(queue) + " is not synchronised on node "
+                                    + invocation.node())
                             .collect(Collectors.joining("\n")),
                     findings);
         }
-        call.tell("Node " + call.node() + " reported no queues with promotable replicas", HealthVerbs.result(call));
+        invocation.printResult(
+                "Node " + invocation.node() + " reported no queues with promotable replicas",
+                HealthVerbs.okResult(invocation));
     }
 
-    private static void peek(Invocation call) {
-        if (!call.argument(1).matches("[1-9][0-9]{0,8}")) {
+    private static void peek(Invocation invocation) {
+        if (!invocation.argument(1).matches("[1-9][0-9]{0,8}")) {
             throw UsageException.badArgument("the position must be a positive integer");
         }
-        call.say("Peeking at queue " + call.argument(0) + " at position " + call.argument(1) + " on node " + call.node()
-                + " ...");
-        queue(call); // fails if there is none
+        invocation.printInfo("Peeking at queue " + invocation.argument(0) + " at position " + invocation.argument(1)
+                + " on node " + invocation.node() + " ...");
+        fetchQueue(invocation); // fails if there is none
         MessagePageIterator pages =
-                new MessagePageIterator(call, call.vhost(), call.argument(0), "Nothing was changed.");
-        int index = Integer.parseInt(call.argument(1)) - 1;
+                new MessagePageIterator(invocation, invocation.vhost(), invocation.argument(0), "Nothing was changed.");
+        int index = Integer.parseInt(invocation.argument(1)) - 1;
         while (pages.hasNext()) {
             JsonNode page = pages.next();
             if (index < page.size()) {
-                show(call, page.path(index));
+                printMessage(invocation, page.path(index));
                 return;
             }
             index -= page.size();
@@ -121,18 +125,18 @@ final class QuorumVerbs {
         throw CtlException.error(CtlException.UNAVAILABLE, "Target queue does not have a message at that position");
     }
 
-    private static void show(Invocation call, JsonNode message) {
+    private static void printMessage(Invocation invocation, JsonNode message) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         message.path("body")
-                .forEach(piece -> body.writeBytes(Base64.getDecoder().decode(piece.asString(""))));
-        String payload =
-                new String(body.toByteArray(), 0, Math.min(body.size(), SHOWN_BYTES_MAX), StandardCharsets.UTF_8);
-        Listing listing = new Listing(call, List.of("exchange", "routing_key", "payload_bytes", "payload"));
+                .forEach(chunk -> body.writeBytes(Base64.getDecoder().decode(chunk.asString(""))));
+        String payload = new String(
+                body.toByteArray(), 0, Math.min(body.size(), MAX_PRINTED_PAYLOAD_BYTES), StandardCharsets.UTF_8);
+        Listing listing = new Listing(invocation, List.of("exchange", "routing_key", "payload_bytes", "payload"));
         listing.add(Map.of(
                 "exchange", message.path("exchange"),
                 "routing_key", message.path("key"),
-                "payload_bytes", ValueFormatter.of(body.size()),
-                "payload", ValueFormatter.of(payload)));
+                "payload_bytes", ValueFormatter.toNode(body.size()),
+                "payload", ValueFormatter.toNode(payload)));
         listing.printList();
     }
 }

@@ -10,38 +10,44 @@ import tools.jackson.databind.JsonNode;
 final class RebalanceRequests {
     private RebalanceRequests() {}
 
-    static void preview(Invocation call, String query) {
-        JsonNode plan = call.client()
-                .ask("GET", "/rebalance/plan" + (query.isEmpty() ? "" : "?" + query), null)
-                .found(tooOld(call, "--dry-run"));
+    static void preview(Invocation invocation, String query) {
+        JsonNode plan = invocation
+                .client()
+                .request("GET", "/rebalance/plan" + (query.isEmpty() ? "" : "?" + query), null)
+                .bodyOrThrow(unsupportedOptionError(invocation, "--dry-run"));
         List<String> lines = new ArrayList<>();
-        plan.path("replicas").forEach(moves -> lines.add(line(moves, "replica")));
-        plan.path("leaders").forEach(moves -> lines.add(line(moves, "leader")));
+        plan.path("replicas").forEach(moves -> lines.add(describeMoves(moves, "replica")));
+        plan.path("leaders").forEach(moves -> lines.add(describeMoves(moves, "leader")));
         if (lines.isEmpty()) {
             lines.add("Nothing would move");
         }
         plan.path("notes").forEach(note -> lines.add(note.asString("")));
-        call.tell(String.join("\n", lines), plan);
+        invocation.printResult(String.join("\n", lines), plan);
     }
 
-    private static String line(JsonNode moves, String what) {
+    private static String describeMoves(JsonNode moves, String noun) {
         int count = moves.path("queues").asInt();
-        return count + " " + what + (count == 1 ? "" : "s") + " would move from "
+        return count + " " + noun + (count == 1 ? "" : "s") + " would move from "
                 + moves.path("from").asString("") + " to " + moves.path("to").asString("");
     }
 
-    static void cancel(Invocation call) {
-        if (call.has("dry-run")) {
-            call.say("Dry run: nothing was cancelled.");
+    static void cancel(Invocation invocation) {
+        if (invocation.has("dry-run")) {
+            invocation.printInfo("Dry run: nothing was cancelled.");
             return;
         }
-        JsonNode result = call.client().ask("DELETE", "/rebalance/queues", null).found(tooOld(call, "--cancel"));
+        JsonNode result = invocation
+                .client()
+                .request("DELETE", "/rebalance/queues", null)
+                .bodyOrThrow(unsupportedOptionError(invocation, "--cancel"));
         int count = result.path("cancelled").asInt();
-        call.tell(count == 0 ? "No replica is moving" : "Cancelled the rebalance. Moves undone: " + count, result);
+        invocation.printResult(
+                count == 0 ? "No replica is moving" : "Cancelled the rebalance. Moves undone: " + count, result);
     }
 
-    private static CtlException tooOld(Invocation call, String option) {
+    private static CtlException unsupportedOptionError(Invocation invocation, String option) {
         return CtlException.error(
-                CtlException.UNAVAILABLE, "rebalance " + option + " needs Leveret 1.1.0 or later on " + call.node());
+                CtlException.UNAVAILABLE,
+                "rebalance " + option + " needs Leveret 1.1.0 or later on " + invocation.node());
     }
 }

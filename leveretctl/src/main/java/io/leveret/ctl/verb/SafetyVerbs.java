@@ -37,32 +37,32 @@ final class SafetyVerbs {
                         Option.flag("--stop", "The nodes shut down gracefully")));
     }
 
-    private static void whatIf(Invocation call) {
-        List<String> departures =
-                Stream.of("lose", "lose-zone", "stop").filter(call::has).toList();
-        if (departures.size() != 1) {
+    private static void whatIf(Invocation invocation) {
+        List<String> modes =
+                Stream.of("lose", "lose-zone", "stop").filter(invocation::has).toList();
+        if (modes.size() != 1) {
             throw UsageException.badArgument("give one of --lose, --lose-zone and --stop");
         }
-        String query = departures.get(0) + "=" + PercentEncoding.encode(String.join(",", call.arguments()));
-        ControlClient.NodeResponse answer = call.client().ask("GET", "/what-if?" + query, null);
-        JsonNode forecast = answer.found(
-                CtlException.error(CtlException.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + call.node()));
-        call.tell(text(forecast), forecast);
-        String action = (call.has("stop") ? "stop " : "lose ") + joined(forecast.path("nodes"));
+        String query = modes.get(0) + "=" + PercentEncoding.encode(String.join(",", invocation.arguments()));
+        ControlClient.NodeResponse response = invocation.client().request("GET", "/what-if?" + query, null);
+        JsonNode forecast = response.bodyOrThrow(CtlException.error(
+                CtlException.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + invocation.node()));
+        invocation.printResult(formatForecast(forecast), forecast);
+        String action = (invocation.has("stop") ? "stop " : "lose ") + joinNames(forecast.path("nodes"));
         if (!forecast.path("safe").asBoolean(false)) {
             throw new CtlException(UNSAFE, "It is not safe to " + action + ".");
         }
-        call.say("It is safe to " + action + ".");
+        invocation.printInfo("It is safe to " + action + ".");
     }
 
-    private static String text(JsonNode forecast) {
+    private static String formatForecast(JsonNode forecast) {
         List<String> lines = new ArrayList<>();
         lines.add(
                 forecast.path("majority").asBoolean(false)
                         ? "The cluster would keep its majority."
                         : "The cluster would lose its majority, and pause.");
         for (JsonNode effect : forecast.path("effects")) {
-            lines.add(effect.path("summary").asString("") + ":" + queues(effect, SafetyVerbs::outcome));
+            lines.add(effect.path("summary").asString("") + ":" + formatQueues(effect, SafetyVerbs::describeOutcome));
         }
         lines.addAll(networkProblems(forecast));
         return String.join("\n", lines);
@@ -71,41 +71,42 @@ final class SafetyVerbs {
     /** The messages about broken links and unresponsive nodes in a response. Releases before 1.2.0 send none. */
     static List<String> networkProblems(JsonNode response) {
         return response.path("network_problems").values().stream()
-                .map(ValueFormatter::plain)
+                .map(ValueFormatter::toPlainText)
                 .toList();
     }
 
     /** @param nodes the response of {@code /incomplete-queues} */
-    static String incomplete(JsonNode nodes) {
+    static String formatIncompleteQueues(JsonNode nodes) {
         return nodes.values().stream()
                 .map(node -> "Start " + node.path("node").asString("")
-                        + ", and keep its disk. It may have older messages of:" + queues(node, SafetyVerbs::amount))
+                        + ", and keep its disk. It may have older messages of:"
+                        + formatQueues(node, SafetyVerbs::describeMessageCount))
                 .collect(Collectors.joining("\n"));
     }
 
-    private static String queues(JsonNode group, Function<JsonNode, String> details) {
+    private static String formatQueues(JsonNode group, Function<JsonNode, String> details) {
         StringBuilder lines = new StringBuilder();
         for (JsonNode queue : group.path("queues")) {
-            lines.append("\n  ").append(ControlCharacters.inCell(HealthVerbs.readable(queue)));
+            lines.append("\n  ").append(ControlCharacters.escapeCell(HealthVerbs.describeQueue(queue)));
             lines.append(details.apply(queue));
         }
-        int more = group.path("count").asInt(0) - group.path("queues").size();
-        return lines + (more > 0 ? "\n  and " + more + " more" : "");
+        int omitted = group.path("count").asInt(0) - group.path("queues").size();
+        return lines + (omitted > 0 ? "\n  and " + omitted + " more" : "");
     }
 
-    private static String outcome(JsonNode queue) {
-        JsonNode absent = queue.path("messages_on");
-        return (queue.hasNonNull("leader") ? ", led by " + ValueFormatter.plain(queue.path("leader")) : "")
-                + (absent.isEmpty() ? "" : ", older messages on " + joined(absent));
+    private static String describeOutcome(JsonNode queue) {
+        JsonNode absentNodes = queue.path("messages_on");
+        return (queue.hasNonNull("leader") ? ", led by " + ValueFormatter.toPlainText(queue.path("leader")) : "")
+                + (absentNodes.isEmpty() ? "" : ", older messages on " + joinNames(absentNodes));
     }
 
-    private static String amount(JsonNode queue) {
+    private static String describeMessageCount(JsonNode queue) {
         return queue.hasNonNull("messages")
-                ? ": about " + ValueFormatter.plain(queue.path("messages"))
+                ? ": about " + ValueFormatter.toPlainText(queue.path("messages"))
                 : ": number unknown";
     }
 
-    private static String joined(JsonNode names) {
-        return names.values().stream().map(ValueFormatter::plain).collect(Collectors.joining(" and "));
+    private static String joinNames(JsonNode names) {
+        return names.values().stream().map(ValueFormatter::toPlainText).collect(Collectors.joining(" and "));
     }
 }

@@ -22,13 +22,13 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for the messages that a node has set aside: see docs/operating/recovery.md. */
 final class SetAsideVerbs {
-    private static final String LIST = "/node/process/set-aside";
+    private static final String LIST_PATH = "/node/process/set-aside";
     private static final int AWAIT_SECONDS = 60;
     /** What has held up one queue for a minute, such as an alarm, may hold up a thousand. */
-    private static final int AWAIT_AGAIN_SECONDS = 5;
+    private static final int SHORT_AWAIT_SECONDS = 5;
 
-    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
-    private static final long PROGRESS_EVERY = 100_000;
+    private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cc}");
+    private static final long PROGRESS_INTERVAL_MESSAGES = 100_000;
     private static final Option ALL = Option.flag("--all", "Selects all set-aside messages, in place of ids");
 
     private SetAsideVerbs() {}
@@ -48,10 +48,10 @@ final class SetAsideVerbs {
                         .withArguments("[<id> ...]", 0, Verb.ANY_NUMBER)
                         .withOptions(
                                 ALL,
-                                Option.value(
+                                Option.withValue(
                                         "--queue", "<queue>", "Restores into this queue instead of the original one"),
-                                Option.value("--vhost", "<vhost>", "The virtual host of --queue")
-                                        .or("-p")),
+                                Option.withValue("--vhost", "<vhost>", "The virtual host of --queue")
+                                        .withAlias("-p")),
                 Verb.of(
                                 "discard_set_aside",
                                 Group.CLUSTER,
@@ -65,13 +65,14 @@ final class SetAsideVerbs {
     static String describe(JsonNode entry) {
         long messages = entry.path("messages").asLong(0);
         return messages + (messages == 1 ? " message of " : " messages of ")
-                + (entry.hasNonNull("name") ? queue(entry) : "an unknown queue") + " (id " + id(entry) + ")";
+                + (entry.hasNonNull("name") ? describeQueue(entry) : "an unknown queue") + " (id " + id(entry) + ")";
     }
 
-    private static String queue(JsonNode named) {
-        String queue = HealthVerbs.readable(named);
+    private static String describeQueue(JsonNode entry) {
+        String queue = HealthVerbs.describeQueue(entry);
         // Clients choose the names, and a line break would forge a line of cluster_status.
-        return CONTROL.matcher(queue)
+        return CONTROL_CHARACTER
+                .matcher(queue)
                 .replaceAll(each -> "\\\\x%02x".formatted((int) each.group().charAt(0)));
     }
 
@@ -86,76 +87,78 @@ final class SetAsideVerbs {
                 + " and discard_set_aside ID for the rest";
     }
 
-    private static void list(Invocation call) {
-        JsonNode entries = call.client().get(LIST);
-        call.say("Listing the messages that " + call.node() + " has set aside ...");
+    private static void list(Invocation invocation) {
+        JsonNode entries = invocation.client().get(LIST_PATH);
+        invocation.printInfo("Listing the messages that " + invocation.node() + " has set aside ...");
         List<String> columns = List.of("id", "vhost", "name", "messages", "message_bytes", "since", "reason");
-        new Listing(call, columns).addAll(entries).printStream();
+        new Listing(invocation, columns).addAll(entries).printStream();
     }
 
     /** All ids are checked before anything changes. */
-    private static List<JsonNode> chosen(Invocation call) {
-        if (call.has("all") != call.arguments().isEmpty()) {
+    private static List<JsonNode> selectEntries(Invocation invocation) {
+        if (invocation.has("all") != invocation.arguments().isEmpty()) {
             throw UsageException.badArgument("Give either --all, or ids from list_set_aside");
         }
-        if (call.has("vhost") && !call.has("queue")) {
+        if (invocation.has("vhost") && !invocation.has("queue")) {
             throw UsageException.badArgument("--vhost does not select messages. Give their ids from list_set_aside");
         }
         Map<String, JsonNode> byId = new LinkedHashMap<>();
-        call.client().get(LIST).forEach(each -> byId.put(id(each), each));
-        for (String each : call.arguments()) {
+        invocation.client().get(LIST_PATH).forEach(element -> byId.put(id(element), element));
+        for (String each : invocation.arguments()) {
             if (!byId.containsKey(each)) {
                 throw CtlException.error(
-                        CtlException.DATA,
-                        "Node " + call.node() + " has no set-aside messages with the id '" + each
+                        CtlException.DATA_ERROR,
+                        "Node " + invocation.node() + " has no set-aside messages with the id '" + each
                                 + "'. See list_set_aside");
             }
         }
         if (byId.isEmpty()) {
-            call.say("Node " + call.node() + " has set nothing aside");
+            invocation.printInfo("Node " + invocation.node() + " has set nothing aside");
         }
-        return call.has("all")
+        return invocation.has("all")
                 ? List.copyOf(byId.values())
-                : call.arguments().stream().distinct().map(byId::get).toList();
+                : invocation.arguments().stream().distinct().map(byId::get).toList();
     }
 
-    private static void discard(Invocation call) {
-        for (JsonNode each : chosen(call)) {
-            ControlClient.NodeResponse answer =
-                    call.client().ask("DELETE", LIST + PercentEncoding.path(id(each)), null);
-            if (isGone(call, each, answer)) {
-                warnGone(call, each);
+    private static void discard(Invocation invocation) {
+        for (JsonNode element : selectEntries(invocation)) {
+            ControlClient.NodeResponse response =
+                    invocation.client().request("DELETE", LIST_PATH + PercentEncoding.path(id(element)), null);
+            if (isGone(invocation, element, response)) {
+                warnGone(invocation, element);
             } else {
-                ControlClient.accepted(answer);
-                call.say("Deleted " + describe(each));
+                ControlClient.requireOk(response);
+                invocation.printInfo("Deleted " + describe(element));
             }
         }
     }
 
     /** The list decides, because a missing vhost has the same status. */
-    private static boolean isGone(Invocation call, JsonNode entry, ControlClient.NodeResponse answer) {
-        return answer.isMissing()
-                && call.client().get(LIST).values().stream().noneMatch(each -> id(each).equals(id(entry)));
+    private static boolean isGone(Invocation invocation, JsonNode entry, ControlClient.NodeResponse response) {
+        return response.isMissing()
+                && invocation.client().get(LIST_PATH).values().stream()
+                        .noneMatch(element -> id(element).equals(id(entry)));
     }
 
-    private static void warnGone(Invocation call, JsonNode entry) {
-        call.warn("skipped " + describe(entry) + ": restored or discarded meanwhile");
+    private static void warnGone(Invocation invocation, JsonNode entry) {
+        invocation.warn("skipped " + describe(entry) + ": restored or discarded meanwhile");
     }
 
-    private static void restore(Invocation call) {
-        List<JsonNode> entries = chosen(call);
-        call.client().get("/node");
+    private static void restore(Invocation invocation) {
+        List<JsonNode> entries = selectEntries(invocation);
+        invocation.client().get("/node");
         List<String> failures = new ArrayList<>();
-        int seconds = Await.seconds(call, AWAIT_SECONDS);
-        for (JsonNode each : entries) {
-            ControlClient.NodeResponse last = restore(call, each, seconds);
-            seconds = isFinal(last) ? seconds : Math.min(seconds, AWAIT_AGAIN_SECONDS);
-            if (last.isOk()) {
-                call.say("Restored " + describe(each) + (call.has("queue") ? " to " + queue(last.body()) : ""));
-            } else if (isGone(call, each, last)) {
-                warnGone(call, each);
+        int seconds = Await.timeoutSeconds(invocation, AWAIT_SECONDS);
+        for (JsonNode element : entries) {
+            ControlClient.NodeResponse result = restore(invocation, element, seconds);
+            seconds = isFinal(result) ? seconds : Math.min(seconds, SHORT_AWAIT_SECONDS);
+            if (result.isOk()) {
+                invocation.printInfo("Restored " + describe(element)
+                        + (invocation.has("queue") ? " to " + describeQueue(result.body()) : ""));
+            } else if (isGone(invocation, element, result)) {
+                warnGone(invocation, element);
             } else {
-                failures.add("Cannot restore " + describe(each) + ": " + last.reason());
+                failures.add("Cannot restore " + describe(element) + ": " + result.reason());
             }
         }
         if (!failures.isEmpty()) {
@@ -166,30 +169,33 @@ final class SetAsideVerbs {
         }
     }
 
-    private static boolean isFinal(ControlClient.NodeResponse answer) {
-        return answer.status() < HttpURLConnection.HTTP_UNAVAILABLE;
+    private static boolean isFinal(ControlClient.NodeResponse response) {
+        return response.status() < HttpURLConnection.HTTP_UNAVAILABLE;
     }
 
-    private static ControlClient.NodeResponse restore(Invocation call, JsonNode entry, int seconds) {
+    private static ControlClient.NodeResponse restore(Invocation invocation, JsonNode entry, int seconds) {
         String path = PercentEncoding.path("node", "set-aside", id(entry), "restore");
-        ObjectNode first = ValueFormatter.NODES.objectNode();
-        JsonNode step = call.has("queue") ? first.put("vhost", call.vhost()).put("name", call.option("queue")) : first;
-        long told = 0;
+        ObjectNode initialRequest = ValueFormatter.NODE_FACTORY.objectNode();
+        JsonNode step = invocation.has("queue")
+                ? initialRequest.put("vhost", invocation.vhost()).put("name", invocation.option("queue"))
+                : initialRequest;
+        long lastReported = 0;
         while (true) {
             JsonNode request = step;
-            ControlClient.NodeResponse answer = call.client().ask("POST", path, request);
-            if (!isFinal(answer)) {
-                call.say("Waiting up to " + seconds + " s: " + answer.reason());
-                answer = Await.result(seconds, () -> call.client().ask("POST", path, request), SetAsideVerbs::isFinal);
+            ControlClient.NodeResponse response = invocation.client().request("POST", path, request);
+            if (!isFinal(response)) {
+                invocation.printInfo("Waiting up to " + seconds + " s: " + response.reason());
+                response = Await.retry(
+                        seconds, () -> invocation.client().request("POST", path, request), SetAsideVerbs::isFinal);
             }
-            step = answer.body();
-            if (!answer.isOk() || step.path("done").asBoolean(false)) {
-                return answer;
+            step = response.body();
+            if (!response.isOk() || step.path("done").asBoolean(false)) {
+                return response;
             }
             long restored = step.path("next").path("messages").asLong(0);
-            if (restored - told >= PROGRESS_EVERY) {
-                told = restored;
-                call.say("At message " + restored + " of " + describe(entry) + " ...");
+            if (restored - lastReported >= PROGRESS_INTERVAL_MESSAGES) {
+                lastReported = restored;
+                invocation.printInfo("At message " + restored + " of " + describe(entry) + " ...");
             }
         }
     }

@@ -20,7 +20,7 @@ final class ShovelVerbs {
             List.of("name", "vhost", "type", "state", "source", "destination", "node", "last_changed", "reason");
 
     /** RabbitMQ's further columns. Scripts read the table by position, so it stays as it is. */
-    private static final List<String> JSON_ONLY = List.of(
+    private static final List<String> JSON_ONLY_COLUMNS = List.of(
             "termination_reason", "source_protocol", "destination_protocol", "source_queue", "destination_queue");
 
     private ShovelVerbs() {}
@@ -36,44 +36,51 @@ final class ShovelVerbs {
                 Verb.of("shovel_status", Group.SHOVELS, "Displays status of Shovel on a node", ShovelVerbs::status));
     }
 
-    private static void delete(Invocation call) {
-        call.say("Deleting shovel " + call.argument(0) + " in vhost " + call.vhost());
-        checked(
-                call,
-                call.client()
-                        .ask(
+    private static void delete(Invocation invocation) {
+        invocation.printInfo("Deleting shovel " + invocation.argument(0) + " in vhost " + invocation.vhost());
+        requireFound(
+                invocation,
+                invocation
+                        .client()
+                        .request(
                                 "DELETE",
-                                PercentEncoding.path("parameters", "shovel", call.vhost(), call.argument(0)),
+                                PercentEncoding.path(
+                                        "parameters", "shovel", invocation.vhost(), invocation.argument(0)),
                                 null));
     }
 
-    private static void restart(Invocation call) {
-        call.say("Restarting dynamic Shovel " + call.argument(0) + " in virtual host " + call.vhost() + " ...");
-        checked(
-                call,
-                call.client()
-                        .ask("POST", PercentEncoding.path("shovels", call.vhost(), call.argument(0), "restart"), null));
+    private static void restart(Invocation invocation) {
+        invocation.printInfo("Restarting dynamic Shovel " + invocation.argument(0) + " in virtual host "
+                + invocation.vhost() + " ...");
+        requireFound(
+                invocation,
+                invocation
+                        .client()
+                        .request(
+                                "POST",
+                                PercentEncoding.path("shovels", invocation.vhost(), invocation.argument(0), "restart"),
+                                null));
     }
 
-    private static void checked(Invocation call, NodeResponse answer) {
-        answer.found(CtlException.error(
+    private static void requireFound(Invocation invocation, NodeResponse response) {
+        response.bodyOrThrow(CtlException.error(
                 CtlException.UNAVAILABLE,
-                "Shovel with the given name was not found in virtual host '" + call.vhost() + "'"));
+                "Shovel with the given name was not found in virtual host '" + invocation.vhost() + "'"));
     }
 
-    private static void status(Invocation call) {
-        JsonNode shovels = call.client().get("/shovels");
-        call.say("Shovel status on node " + call.node() + " ...");
-        List<String> columns = call.isJson()
-                ? Stream.concat(COLUMNS.stream(), JSON_ONLY.stream()).toList()
+    private static void status(Invocation invocation) {
+        JsonNode shovels = invocation.client().get("/shovels");
+        invocation.printInfo("Shovel status on node " + invocation.node() + " ...");
+        List<String> columns = invocation.isJson()
+                ? Stream.concat(COLUMNS.stream(), JSON_ONLY_COLUMNS.stream()).toList()
                 : COLUMNS;
-        Listing listing = new Listing(call, columns);
-        shovels.forEach(shovel -> listing.add(
-                columns.stream().collect(Collectors.toMap(column -> column, column -> shovel.path(field(column))))));
+        Listing listing = new Listing(invocation, columns);
+        shovels.forEach(shovel -> listing.add(columns.stream()
+                .collect(Collectors.toMap(column -> column, column -> shovel.path(fieldForColumn(column))))));
         listing.printList();
     }
 
-    private static String field(String column) {
+    private static String fieldForColumn(String column) {
         return switch (column) {
             case "source" -> "src_uri";
             case "destination" -> "dest_uri";

@@ -16,18 +16,18 @@ final class StandbyFollowerTable {
     private StandbyFollowerTable() {}
 
     /** One row for each follower, and for each vhost without one. */
-    static void print(Invocation call, List<JsonNode> vhosts) {
+    static void print(Invocation invocation, List<JsonNode> vhosts) {
         List<JsonNode> rows = new ArrayList<>();
         for (JsonNode vhost : vhosts) {
-            for (JsonNode each : vhost.path("followers")) {
+            for (JsonNode element : vhost.path("followers")) {
                 ObjectNode row = row(vhost)
-                        .put("follower", each.path("name").asString())
-                        .put("state", each.path("state").asString())
-                        .put("last_seen_seconds", each.path("last_seen_ms").asLong() / 1000)
-                        .put("reason", each.path("reason").asString(""));
+                        .put("follower", element.path("name").asString())
+                        .put("state", element.path("state").asString())
+                        .put("last_seen_seconds", element.path("last_seen_ms").asLong() / 1000)
+                        .put("reason", element.path("reason").asString(""));
                 rows.add(
-                        each.has("lag_ms")
-                                ? row.put("lag_seconds", each.path("lag_ms").asLong() / 1000)
+                        element.has("lag_ms")
+                                ? row.put("lag_seconds", element.path("lag_ms").asLong() / 1000)
                                 : row);
             }
             if (vhost.path("followers").isEmpty()) {
@@ -39,11 +39,11 @@ final class StandbyFollowerTable {
                                         : "this node runs an older release, which does not know its followers"));
             }
         }
-        new Listing(call, COLUMNS).addAll(rows).printList();
+        new Listing(invocation, COLUMNS).addAll(rows).printList();
     }
 
     private static ObjectNode row(JsonNode vhost) {
-        return ValueFormatter.NODES
+        return ValueFormatter.NODE_FACTORY
                 .objectNode()
                 .put("vhost", vhost.path("vhost").asString())
                 .put("role", vhost.path("role").asString());

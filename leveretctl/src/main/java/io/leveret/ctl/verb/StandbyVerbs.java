@@ -26,7 +26,7 @@ final class StandbyVerbs {
             "vhost", "state", "messages_waiting", "lag_seconds", "messages_moved", "messages_unroutable", "reason");
     private static final List<String> QUEUE_COLUMNS =
             List.of("vhost", "name", "messages", "messages_waiting", "lag_seconds", "reason");
-    private static final String SET_ASIDE = "messages_set_aside";
+    private static final String SET_ASIDE_FIELD = "messages_set_aside";
     private static final int SWITCHOVER_SECONDS = 120;
 
     private StandbyVerbs() {}
@@ -48,26 +48,28 @@ final class StandbyVerbs {
                         Option.flag("--followers", "status: lists only the active vhosts and their followers")));
     }
 
-    private static void run(Invocation call) {
-        String what = call.argument(0);
-        int more = call.arguments().size() - 1;
-        if ((call.has("force") && !what.equals("follow"))
-                || ((call.has("queues") || call.has("followers")) && !what.equals("status"))
-                || (call.has("queues") && call.has("followers"))) {
+    private static void run(Invocation invocation) {
+        String subcommand = invocation.argument(0);
+        int extraArguments = invocation.arguments().size() - 1;
+        if ((invocation.has("force") && !subcommand.equals("follow"))
+                || ((invocation.has("queues") || invocation.has("followers")) && !subcommand.equals("status"))
+                || (invocation.has("queues") && invocation.has("followers"))) {
             throw UsageException.badArgument("--force belongs to follow, and either --queues or --followers to status");
-        } else if (what.equals("follow") && more > 0) {
-            follow(call);
-        } else if (what.equals("status") && more == 0) {
-            status(call);
-        } else if (what.equals("switchover") && more <= 1) {
-            switchOver(call);
-        } else if (what.equals("promote") && more == 0) {
-            promote(call);
-        } else if (what.equals("verify") && more <= 1) {
-            new StandbyVerification(call)
-                    .run(passiveVhosts(call, "'standby verify'"), more == 0 ? null : call.argument(1));
-        } else if (what.equals("forget") && more == 0) {
-            forget(call);
+        } else if (subcommand.equals("follow") && extraArguments > 0) {
+            follow(invocation);
+        } else if (subcommand.equals("status") && extraArguments == 0) {
+            status(invocation);
+        } else if (subcommand.equals("switchover") && extraArguments <= 1) {
+            switchOver(invocation);
+        } else if (subcommand.equals("promote") && extraArguments == 0) {
+            promote(invocation);
+        } else if (subcommand.equals("verify") && extraArguments <= 1) {
+            new StandbyVerification(invocation)
+                    .run(
+                            passiveVhosts(invocation, "'standby verify'"),
+                            extraArguments == 0 ? null : invocation.argument(1));
+        } else if (subcommand.equals("forget") && extraArguments == 0) {
+            forgetRemoteCluster(invocation);
         } else {
             throw UsageException.badArgument(
                     "expected follow with the URIs of the active cluster, status, verify, switchover, promote, or forget");
@@ -75,56 +77,57 @@ final class StandbyVerbs {
     }
 
     /** A password may have a comma. */
-    private static List<String> uris(Invocation call) {
-        return call.arguments().size() < 2
+    private static List<String> parseUris(Invocation invocation) {
+        return invocation.arguments().size() < 2
                 ? List.of()
-                : List.of(call.argument(1).split(",\\s*(?=(?i)amqps?://)"));
+                : List.of(invocation.argument(1).split(",\\s*(?=(?i)amqps?://)"));
     }
 
-    private static void follow(Invocation call) {
-        NodeResponse answer = call.client()
-                .ask(
+    private static void follow(Invocation invocation) {
+        NodeResponse response = invocation
+                .client()
+                .request(
                         "PUT",
-                        PercentEncoding.path("standby", call.vhost()),
-                        Map.of("uris", uris(call), "force", call.has("force")));
-        if (answer.isMissing()) {
+                        PercentEncoding.path("standby", invocation.vhost()),
+                        Map.of("uris", parseUris(invocation), "force", invocation.has("force")));
+        if (response.isMissing()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
-                    "node " + call.node() + " runs an older release. Upgrade all nodes first");
+                    "node " + invocation.node() + " runs an older release. Upgrade all nodes first");
         }
-        JsonNode warning = ControlClient.accepted(answer).body().path("warning");
-        if (call.arguments().size() == 3) {
-            call.say("The HTTP URI is ignored: replication needs only the AMQP port.");
+        JsonNode warning = ControlClient.requireOk(response).body().path("warning");
+        if (invocation.arguments().size() == 3) {
+            invocation.printInfo("The HTTP URI is ignored: replication needs only the AMQP port.");
         }
         if (warning.isString()) {
-            call.print("Virtual host '" + call.vhost() + "' is passive, and waits for the active cluster: "
+            invocation.print("Virtual host '" + invocation.vhost() + "' is passive, and waits for the active cluster: "
                     + warning.asString());
         } else {
-            call.say("This cluster now replicates from the active one in virtual host '" + call.vhost()
-                    + "'. 'standby status' shows the replication lag.");
+            invocation.printInfo("This cluster now replicates from the active one in virtual host '"
+                    + invocation.vhost() + "'. 'standby status' shows the replication lag.");
         }
     }
 
     /** The vhosts that belong to a pair. A node of release 0.3.0 has none. */
-    private static List<JsonNode> paired(Invocation call) {
-        NodeResponse answer = call.client().ask("GET", "/standby", null);
-        return answer.isMissing()
+    private static List<JsonNode> fetchPairedVhosts(Invocation invocation) {
+        NodeResponse response = invocation.client().request("GET", "/standby", null);
+        return response.isMissing()
                 ? List.of()
-                : ControlClient.accepted(answer).body().values().stream()
-                        .filter(each -> isSelected(call, each))
+                : ControlClient.requireOk(response).body().values().stream()
+                        .filter(element -> isSelected(invocation, element))
                         .toList();
     }
 
-    private static List<JsonNode> notActive(List<JsonNode> vhosts) {
+    private static List<JsonNode> filterNonActive(List<JsonNode> vhosts) {
         return vhosts.stream()
-                .filter(each -> !each.path("role").asString().equals(StandbyView.ACTIVE))
+                .filter(element -> !element.path("role").asString().equals(StandbyView.ACTIVE))
                 .toList();
     }
 
-    private static List<String> passiveVhosts(Invocation call, String command) {
-        List<String> vhosts = paired(call).stream()
-                .filter(each -> each.has("link"))
-                .map(each -> each.path("vhost").asString())
+    private static List<String> passiveVhosts(Invocation invocation, String command) {
+        List<String> vhosts = fetchPairedVhosts(invocation).stream()
+                .filter(element -> element.has("link"))
+                .map(element -> element.path("vhost").asString())
                 .toList();
         if (vhosts.isEmpty()) {
             throw CtlException.error(
@@ -135,58 +138,61 @@ final class StandbyVerbs {
     }
 
     /** The links of release 0.3.0 that are not converted yet: shovels from a queue of the active cluster. */
-    private static List<JsonNode> formerLinks(Invocation call, List<JsonNode> converted) {
-        List<JsonNode> shovels = call.client().get("/shovels").values().stream().toList();
-        return call.client().get("/parameters/shovel").values().stream()
-                .filter(each ->
-                        each.path("value").path("src-queue").asString("").equals(QueueKind.STANDBY_NAME))
-                .filter(each ->
-                        isSelected(call, each) && converted.stream().noneMatch(vhost -> isSame(vhost, each, "vhost")))
-                .map(each -> shovels.stream()
-                        .filter(shovel -> isSame(shovel, each, "vhost") && isSame(shovel, each, "name"))
+    private static List<JsonNode> fetchLegacyLinks(Invocation invocation, List<JsonNode> converted) {
+        List<JsonNode> shovels =
+                invocation.client().get("/shovels").values().stream().toList();
+        return invocation.client().get("/parameters/shovel").values().stream()
+                .filter(element ->
+                        element.path("value").path("src-queue").asString("").equals(QueueKind.STANDBY_NAME))
+                .filter(element -> isSelected(invocation, element)
+                        && converted.stream().noneMatch(vhost -> hasSameField(vhost, element, "vhost")))
+                .map(element -> shovels.stream()
+                        .filter(shovel ->
+                                hasSameField(shovel, element, "vhost") && hasSameField(shovel, element, "name"))
                         .findFirst()
-                        .orElse(each))
+                        .orElse(element))
                 .toList();
     }
 
-    private static boolean isSelected(Invocation call, JsonNode object) {
-        return !call.has("vhost") || object.path("vhost").asString("").equals(call.vhost());
+    private static boolean isSelected(Invocation invocation, JsonNode object) {
+        return !invocation.has("vhost") || object.path("vhost").asString("").equals(invocation.vhost());
     }
 
-    private static boolean isSame(JsonNode one, JsonNode other, String field) {
-        return one.path(field).equals(other.path(field));
+    private static boolean hasSameField(JsonNode first, JsonNode second, String field) {
+        return first.path(field).equals(second.path(field));
     }
 
-    private static void status(Invocation call) {
-        call.say("Replication status on node " + call.node() + " ...");
-        List<JsonNode> paired = paired(call);
+    private static void status(Invocation invocation) {
+        invocation.printInfo("Replication status on node " + invocation.node() + " ...");
+        List<JsonNode> paired = fetchPairedVhosts(invocation);
         List<JsonNode> active =
-                paired.stream().filter(each -> !each.has("link")).toList();
-        List<JsonNode> rows = call.has("followers") ? List.of() : links(call, notActive(paired));
+                paired.stream().filter(element -> !element.has("link")).toList();
+        List<JsonNode> rows = invocation.has("followers") ? List.of() : linkRows(invocation, filterNonActive(paired));
         // Scripts take any row of a quiet status for a passive vhost.
-        boolean hasFollowers = call.has("followers") || (call.isVerbose() && !active.isEmpty());
-        if (!hasFollowers || !rows.isEmpty()) {
-            new Listing(call, call.has("queues") ? QUEUE_COLUMNS : COLUMNS)
+        boolean showsFollowers = invocation.has("followers") || (invocation.isVerbose() && !active.isEmpty());
+        if (!showsFollowers || !rows.isEmpty()) {
+            new Listing(invocation, invocation.has("queues") ? QUEUE_COLUMNS : COLUMNS)
                     .addAll(rows)
                     .printList();
         }
-        if (hasFollowers) {
-            StandbyFollowerTable.print(call, active);
+        if (showsFollowers) {
+            StandbyFollowerTable.print(invocation, active);
         }
-        paired.forEach(each -> setAsideLine(each).ifPresent(call::say));
+        paired.forEach(element -> setAsideLine(element).ifPresent(invocation::printInfo));
         active.stream()
-                .filter(each -> each.has("warning"))
-                .forEach(each -> call.warn(each.path("warning").asString()));
+                .filter(element -> element.has("warning"))
+                .forEach(element -> invocation.warn(element.path("warning").asString()));
     }
 
-    private static List<JsonNode> links(Invocation call, List<JsonNode> vhosts) {
+    private static List<JsonNode> linkRows(Invocation invocation, List<JsonNode> vhosts) {
         List<JsonNode> rows = new ArrayList<>();
         for (JsonNode vhost : vhosts) {
-            if (call.has("queues")) {
-                call.client()
+            if (invocation.has("queues")) {
+                invocation
+                        .client()
                         .get(PercentEncoding.path("standby", vhost.path("vhost").asString()))
                         .path("queues")
-                        .forEach(each -> rows.add(row(vhost, each)));
+                        .forEach(element -> rows.add(row(vhost, element)));
             } else if (vhost.has("link")) {
                 rows.add(row(vhost, vhost.path("link")).put("messages_unroutable", 0));
             } else {
@@ -195,39 +201,41 @@ final class StandbyVerbs {
                         .put("reason", "a switchover blocks the publishers"));
             }
         }
-        if (!call.has("queues")) {
-            rows.addAll(formerLinks(call, vhosts));
+        if (!invocation.has("queues")) {
+            rows.addAll(fetchLegacyLinks(invocation, vhosts));
         }
         return rows;
     }
 
-    private static ObjectNode row(JsonNode vhost, JsonNode figures) {
-        ObjectNode row = ((ObjectNode) figures)
-                .deepCopy()
-                .put("vhost", vhost.path("vhost").asString());
-        return figures.has("lag_ms")
-                ? row.put("lag_seconds", figures.path("lag_ms").asLong() / 1000)
-                : row;
+    private static ObjectNode row(JsonNode vhost, JsonNode stats) {
+        ObjectNode row =
+                ((ObjectNode) stats).deepCopy().put("vhost", vhost.path("vhost").asString());
+        return stats.has("lag_ms") ? row.put("lag_seconds", stats.path("lag_ms").asLong() / 1000) : row;
     }
 
-    private static void switchOver(Invocation call) {
-        for (String vhost : passiveVhosts(call, "the switchover")) {
-            ControlClient.accepted(call.client()
-                    .ask("POST", PercentEncoding.path("standby", vhost, "switchover"), Map.of("uris", uris(call))));
-            call.say("Switching over virtual host '" + vhost + "' ...");
-            JsonNode active = awaitSwitchover(call, vhost);
-            call.say("Virtual host '" + vhost + "' is active" + (active.has(SET_ASIDE) ? "" : " with all messages")
-                    + ". The other cluster is passive, and has closed its clients' connections.");
-            setAsideLine(active).ifPresent(call::print);
+    private static void switchOver(Invocation invocation) {
+        for (String vhost : passiveVhosts(invocation, "the switchover")) {
+            ControlClient.requireOk(invocation
+                    .client()
+                    .request(
+                            "POST",
+                            PercentEncoding.path("standby", vhost, "switchover"),
+                            Map.of("uris", parseUris(invocation))));
+            invocation.printInfo("Switching over virtual host '" + vhost + "' ...");
+            JsonNode active = awaitSwitchover(invocation, vhost);
+            invocation.printInfo(
+                    "Virtual host '" + vhost + "' is active" + (active.has(SET_ASIDE_FIELD) ? "" : " with all messages")
+                            + ". The other cluster is passive, and has closed its clients' connections.");
+            setAsideLine(active).ifPresent(invocation::print);
         }
     }
 
-    private static JsonNode awaitSwitchover(Invocation call, String vhost) {
-        JsonNode last = Await.result(
-                Await.seconds(call, SWITCHOVER_SECONDS),
-                () -> call.client().get(PercentEncoding.path("standby", vhost)),
+    private static JsonNode awaitSwitchover(Invocation invocation, String vhost) {
+        JsonNode finalStatus = Await.retry(
+                Await.timeoutSeconds(invocation, SWITCHOVER_SECONDS),
+                () -> invocation.client().get(PercentEncoding.path("standby", vhost)),
                 status -> !status.has("link") || status.path("link").has("switchover_error"));
-        JsonNode link = last.path("link");
+        JsonNode link = finalStatus.path("link");
         if (link.has("switchover_error")) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
@@ -242,50 +250,52 @@ final class StandbyVerbs {
                                             + link.path("switchover").asString()
                                     : "was interrupted")
                             + ". Check 'standby status' on both clusters");
-        } else if (last.has("promoted")) {
+        } else if (finalStatus.has("promoted")) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
                     "virtual host '" + vhost
                             + "' was promoted before the switchover had finished, so messages may be missing. Check 'standby status' on both clusters");
         }
-        return last;
+        return finalStatus;
     }
 
     private static Optional<String> setAsideLine(JsonNode vhost) {
-        return vhost.has(SET_ASIDE)
+        return vhost.has(SET_ASIDE_FIELD)
                 ? Optional.of(
                         "Virtual host '" + vhost.path("vhost").asString() + "' has "
-                                + vhost.path(SET_ASIDE).asLong()
+                                + vhost.path(SET_ASIDE_FIELD).asLong()
                                 + " set-aside messages, which the other cluster did not have. 'cluster_status' names their nodes and ids for restore_set_aside.")
                 : Optional.empty();
     }
 
-    private static void promote(Invocation call) {
-        List<JsonNode> vhosts = notActive(paired(call));
-        List<JsonNode> former = formerLinks(call, vhosts);
-        if (vhosts.isEmpty() && former.isEmpty()) {
+    private static void promote(Invocation invocation) {
+        List<JsonNode> vhosts = filterNonActive(fetchPairedVhosts(invocation));
+        List<JsonNode> legacyLinks = fetchLegacyLinks(invocation, vhosts);
+        if (vhosts.isEmpty() && legacyLinks.isEmpty()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
                     "this cluster does not replicate from another one, so it is already active");
         }
-        for (JsonNode each : vhosts) {
-            String vhost = each.path("vhost").asString();
-            JsonNode before = ControlClient.accepted(
-                            call.client().ask("POST", PercentEncoding.path("standby", vhost, "promote"), Map.of()))
+        for (JsonNode element : vhosts) {
+            String vhost = element.path("vhost").asString();
+            JsonNode previousStatus = ControlClient.requireOk(invocation
+                            .client()
+                            .request("POST", PercentEncoding.path("standby", vhost, "promote"), Map.of()))
                     .body();
-            JsonNode lag = before.path("link").path("lag_ms");
-            if (before.has("link") && !lag.isNumber()) {
-                call.print("Virtual host '" + vhost
+            JsonNode lag = previousStatus.path("link").path("lag_ms");
+            if (previousStatus.has("link") && !lag.isNumber()) {
+                invocation.print("Virtual host '" + vhost
                         + "' is active. Its copy was not complete, so messages of any age may be missing.");
             } else {
-                call.say(promoted(vhost, (lag.asLong(0) + 999) / 1000));
+                invocation.printInfo(promotionMessage(vhost, (lag.asLong(0) + 999) / 1000));
             }
-            setAsideLine(before).ifPresent(call::print);
+            setAsideLine(previousStatus).ifPresent(invocation::print);
         }
-        for (JsonNode link : former) {
+        for (JsonNode link : legacyLinks) {
             String vhost = link.path("vhost").asString();
-            ControlClient.accepted(call.client()
-                    .ask(
+            ControlClient.requireOk(invocation
+                    .client()
+                    .request(
                             "DELETE",
                             PercentEncoding.path(
                                     "parameters",
@@ -293,22 +303,23 @@ final class StandbyVerbs {
                                     vhost,
                                     link.path("name").asString()),
                             null));
-            call.say(
+            invocation.printInfo(
                     link.has("lag_seconds")
-                            ? promoted(vhost, link.path("lag_seconds").asLong())
+                            ? promotionMessage(vhost, link.path("lag_seconds").asLong())
                             : "Virtual host '" + vhost
                                     + "' is active. The replication lag is unknown: it has not been measured since the node started.");
         }
     }
 
-    private static void forget(Invocation call) {
-        ControlClient.accepted(
-                call.client().ask("POST", PercentEncoding.path("standby", call.vhost(), "forget"), Map.of()));
-        call.say("Virtual host '" + call.vhost()
+    private static void forgetRemoteCluster(Invocation invocation) {
+        ControlClient.requireOk(invocation
+                .client()
+                .request("POST", PercentEncoding.path("standby", invocation.vhost(), "forget"), Map.of()));
+        invocation.printInfo("Virtual host '" + invocation.vhost()
                 + "' has forgotten the URIs of the other cluster, and no longer connects to it.");
     }
 
-    private static String promoted(String vhost, long lagSeconds) {
+    private static String promotionMessage(String vhost, long lagSeconds) {
         return "Virtual host '" + vhost + "' is active. Replication lag at promotion: " + lagSeconds + " seconds.";
     }
 }

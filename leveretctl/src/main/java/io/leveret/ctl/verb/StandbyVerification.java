@@ -19,13 +19,13 @@ import tools.jackson.databind.node.ObjectNode;
 final class StandbyVerification {
     private static final List<String> COLUMNS =
             List.of("vhost", "name", "result", "compared", "different", "missing", "extra", "skipped", "reason");
-    private static final int DIFFERENT = 1;
+    private static final int EXIT_DIFFERENT = 1;
 
-    private final Invocation call;
+    private final Invocation invocation;
     private final List<JsonNode> rows = new ArrayList<>();
 
-    StandbyVerification(Invocation call) {
-        this.call = call;
+    StandbyVerification(Invocation invocation) {
+        this.invocation = invocation;
     }
 
     /** @param queue null for all */
@@ -34,58 +34,62 @@ final class StandbyVerification {
             vhosts.forEach(each -> verify(each, queue));
         } catch (CtlException e) {
             if (!rows.isEmpty()) {
-                new Listing(call, COLUMNS).addAll(rows).printList();
+                new Listing(invocation, COLUMNS).addAll(rows).printList();
             }
             throw e;
         }
         if (queue != null && count(VerificationView.DELETED) == rows.size()) {
-            throw CtlException.error(CtlException.DATA, "neither cluster has a replicated queue '" + queue + "'");
+            throw CtlException.error(CtlException.DATA_ERROR, "neither cluster has a replicated queue '" + queue + "'");
         }
-        new Listing(call, COLUMNS).addAll(rows).printList();
+        new Listing(invocation, COLUMNS).addAll(rows).printList();
         long different = count(VerificationView.DIFFERENT);
-        long open = count(VerificationView.BEHIND) + count(VerificationView.UNVERIFIED);
-        String ofAll = " of " + rows.size() + " queues";
+        long unverified = count(VerificationView.BEHIND) + count(VerificationView.UNVERIFIED);
+        String totalSuffix = " of " + rows.size() + " queues";
         if (different > 0) {
             throw CtlException.error(
-                    DIFFERENT,
-                    "the copy differs from the active cluster in " + different + ofAll
-                            + (open > 0 ? ", and " + open + " more could not be verified" : ""));
-        } else if (open > 0) {
+                    EXIT_DIFFERENT,
+                    "the copy differs from the active cluster in " + different + totalSuffix
+                            + (unverified > 0 ? ", and " + unverified + " more could not be verified" : ""));
+        } else if (unverified > 0) {
             throw CtlException.error(
                     CtlException.TIMED_OUT,
-                    open + ofAll + " could not be verified. Run the command again when their reasons are gone");
+                    unverified + totalSuffix
+                            + " could not be verified. Run the command again when their reasons are gone");
         }
         long skipped = sum("skipped");
-        call.say("Compared " + sum("compared") + " messages in " + rows.size() + " queues, and found no difference."
+        invocation.printInfo("Compared " + sum("compared") + " messages in " + rows.size()
+                + " queues, and found no difference."
                 + (skipped == 0 ? "" : " " + skipped + " more left their queues before they could be compared."));
     }
 
     private void verify(String vhost, @Nullable String queue) {
-        call.say("Verifying virtual host '" + vhost + "' against the active cluster ...");
+        invocation.printInfo("Verifying virtual host '" + vhost + "' against the active cluster ...");
         Map<String, String> body = new HashMap<>();
         if (queue != null) {
             body.put("queue", queue);
         }
-        int before = rows.size();
+        int rowsBefore = rows.size();
         long comparedBefore = sum("compared");
         while (true) {
-            NodeResponse answer = call.client().ask("POST", PercentEncoding.path("standby", vhost, "verify"), body);
-            if (answer.isMissing()) {
+            NodeResponse response =
+                    invocation.client().request("POST", PercentEncoding.path("standby", vhost, "verify"), body);
+            if (response.isMissing()) {
                 throw CtlException.error(
                         CtlException.UNAVAILABLE,
-                        "node " + call.node() + " runs an older release, which cannot verify. Upgrade all nodes first");
+                        "node " + invocation.node()
+                                + " runs an older release, which cannot verify. Upgrade all nodes first");
             }
-            JsonNode step = ControlClient.accepted(answer).body();
-            step.path("queues").forEach(each -> rows.add(((ObjectNode) each).put("vhost", vhost)));
+            JsonNode step = ControlClient.requireOk(response).body();
+            step.path("queues").forEach(element -> rows.add(((ObjectNode) element).put("vhost", vhost)));
             if (!step.has("cursor")) {
                 return;
             }
             body.put("cursor", step.path("cursor").asString());
-            int done = rows.size() - before;
+            int done = rows.size() - rowsBefore;
             long compared = sum("compared")
                     - comparedBefore
                     + step.path("current").path("compared").asLong(0);
-            call.say("  " + done + " of "
+            invocation.printInfo("  " + done + " of "
                     + Math.max(done, step.path("queues_total").asInt(0)) + " queues done, " + compared
                     + " messages compared");
         }
@@ -93,11 +97,11 @@ final class StandbyVerification {
 
     private long count(String result) {
         return rows.stream()
-                .filter(each -> each.path("result").asString().equals(result))
+                .filter(element -> element.path("result").asString().equals(result))
                 .count();
     }
 
     private long sum(String column) {
-        return rows.stream().mapToLong(each -> each.path(column).asLong()).sum();
+        return rows.stream().mapToLong(element -> element.path(column).asLong()).sum();
     }
 }

@@ -21,27 +21,32 @@ final class StoreVerbs {
                         "metadata_store_status",
                         Group.MONITORING,
                         "Names the metadata store; 'cluster_status' shows its members",
-                        StoreVerbs::metadataStore),
+                        StoreVerbs::printMetadataStore),
                 Verb.of(
                                 "reset_stats_db",
                                 Group.OPERATIONS,
                                 "Resets the rates and samples of the node",
                                 StoreVerbs::resetStatistics)
                         .withOptions(Option.flag("--all", "Resets those of all nodes")
-                                .or("-a")));
+                                .withAlias("-a")));
     }
 
-    private static void metadataStore(Invocation call) {
-        call.client().get("/node");
-        call.say("Status of metadata store on node " + call.node() + " ...");
-        Listing listing = new Listing(call, List.of("Metadata Store"));
-        listing.add(Map.of("Metadata Store", ValueFormatter.of("raft")));
+    private static void printMetadataStore(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Status of metadata store on node " + invocation.node() + " ...");
+        Listing listing = new Listing(invocation, List.of("Metadata Store"));
+        listing.add(Map.of("Metadata Store", ValueFormatter.toNode("raft")));
         listing.printList();
     }
 
-    private static void resetStatistics(Invocation call) {
-        call.say("Resetting statistics database " + (call.has("all") ? "in all nodes" : "on node " + call.node()));
-        ControlClient.accepted(call.client()
-                .ask("DELETE", call.has("all") ? "/reset" : PercentEncoding.path("reset", call.node()), null));
+    private static void resetStatistics(Invocation invocation) {
+        invocation.printInfo("Resetting statistics database "
+                + (invocation.has("all") ? "in all nodes" : "on node " + invocation.node()));
+        ControlClient.requireOk(invocation
+                .client()
+                .request(
+                        "DELETE",
+                        invocation.has("all") ? "/reset" : PercentEncoding.path("reset", invocation.node()),
+                        null));
     }
 }

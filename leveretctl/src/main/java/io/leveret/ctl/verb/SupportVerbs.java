@@ -24,9 +24,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Reports for support, and commands that scripts call although a Leveret node has nothing to do for them. */
 final class SupportVerbs {
-    private static final List<String> ONCE =
+    private static final List<String> GLOBAL_SECTIONS =
             List.of("status", "cluster_status", "environment", "list_connections", "list_channels");
-    private static final List<String> PER_VHOST = List.of(
+    private static final List<String> VHOST_SECTIONS = List.of(
             "list_queues",
             "list_exchanges",
             "list_bindings",
@@ -54,20 +54,24 @@ final class SupportVerbs {
                         "report",
                         Group.CONFIGURATION,
                         "Prints all status information, for support purposes",
-                        call -> report(call, verbs.get())),
+                        invocation -> report(invocation, verbs.get())),
                 Verb.of(
                         "environment",
                         Group.CONFIGURATION,
                         "Displays the limits and settings of a node",
-                        SupportVerbs::environment),
+                        SupportVerbs::printEnvironment),
                 Verb.of(
                                 "erlang_version",
                                 Group.CONFIGURATION,
                                 "Displays the runtime of the node",
-                                SupportVerbs::runtime)
+                                SupportVerbs::printRuntimeVersion)
                         .withOptions(
                                 Option.flag("--details", "Displays the full version"), Option.ignored("--offline", "")),
-                Verb.of("discover_peers", Group.CONFIGURATION, "Lists the nodes of the cluster", SupportVerbs::peers),
+                Verb.of(
+                        "discover_peers",
+                        Group.CONFIGURATION,
+                        "Lists the nodes of the cluster",
+                        SupportVerbs::printPeers),
                 Verb.of(
                                 "resolve_hostname",
                                 Group.CONFIGURATION,
@@ -75,123 +79,131 @@ final class SupportVerbs {
                                 SupportVerbs::resolve)
                         .withArguments("<hostname>")
                         .withOptions(
-                                Option.value("--address-family", "<ipv4 | ipv6>", "The type of address (default: ipv4)")
-                                        .or("-a"),
+                                Option.withValue(
+                                                "--address-family",
+                                                "<ipv4 | ipv6>",
+                                                "The type of address (default: ipv4)")
+                                        .withAlias("-a"),
                                 Option.flag("--offline", "Resolves without a node, as this command always does")),
                 Verb.of(
                         "force_gc",
                         Group.CONFIGURATION,
                         "Has no effect: the JVM manages garbage collection",
-                        call -> answer(call, "Java collects garbage on node " + call.node() + " by itself", "")),
+                        invocation -> printValue(
+                                invocation, "Java collects garbage on node " + invocation.node() + " by itself", "")),
                 Verb.of(
                                 "hipe_compile",
                                 Group.DEPRECATED,
                                 "DEPRECATED. Does nothing",
-                                call -> call.print("This command is a no-op"))
+                                invocation -> invocation.print("This command is a no-op"))
                         .withArguments("<directory>"));
     }
 
     /** Says a sentence if the node's broker runs, and prints a value unless it is empty. */
-    private static void answer(Invocation call, String sentence, String value) {
-        call.client().get("/node");
-        call.say(sentence);
-        if (call.isJson()) {
-            call.print(ValueFormatter.NODES.objectNode().put("result", "ok").put("value", value));
+    private static void printValue(Invocation invocation, String message, String value) {
+        invocation.client().get("/node");
+        invocation.printInfo(message);
+        if (invocation.isJson()) {
+            invocation.print(
+                    ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok").put("value", value));
         } else if (!value.isEmpty()) {
-            call.print(value);
+            invocation.print(value);
         }
     }
 
-    private static void report(Invocation call, List<Verb> verbs) {
-        JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
-        call.say("Reporting server status of node " + call.node() + " ...\n");
-        ONCE.forEach(name -> section(call, verbs, name, Map.of()));
+    private static void report(Invocation invocation, List<Verb> verbs) {
+        JsonNode vhosts = invocation.client().get("/vhosts?disable_stats=true");
+        invocation.printInfo("Reporting server status of node " + invocation.node() + " ...\n");
+        GLOBAL_SECTIONS.forEach(name -> printSection(invocation, verbs, name, Map.of()));
         for (JsonNode vhost : vhosts) {
             Map<String, String> options = Map.of("vhost", vhost.path("name").asString(""));
-            PER_VHOST.forEach(name -> section(call, verbs, name, options));
+            VHOST_SECTIONS.forEach(name -> printSection(invocation, verbs, name, options));
         }
     }
 
-    private static void section(Invocation call, List<Verb> verbs, String name, Map<String, String> options) {
+    private static void printSection(
+            Invocation invocation, List<Verb> verbs, String name, Map<String, String> options) {
         Verb verb = Verb.find(verbs, name);
         if (verb != null) {
-            ByteArrayOutputStream section = new ByteArrayOutputStream();
-            PrintStream out = new PrintStream(section, true, StandardCharsets.UTF_8);
+            ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+            PrintStream out = new PrintStream(buffer, true, StandardCharsets.UTF_8);
             verb.action()
                     .run(new Invocation(
-                            call.program(),
+                            invocation.program(),
                             List.of(),
                             options,
-                            call.client(),
+                            invocation.client(),
                             out,
-                            call.err(),
-                            call.environment(),
-                            call.givenEnvironment()));
+                            invocation.err(),
+                            invocation.environment(),
+                            invocation.rawEnvironment()));
             // A report is sent to other people. JSON has no spaces, so each of its texts is looked at alone.
-            call.print(Stream.of(section.toString(StandardCharsets.UTF_8).split("(?<!\\\\)\"", -1))
+            invocation.print(Stream.of(buffer.toString(StandardCharsets.UTF_8).split("(?<!\\\\)\"", -1))
                     .map(part -> UriPasswords.hiddenIn(part, "(hidden)"))
                     .collect(Collectors.joining("\"")));
         }
     }
 
-    private static void environment(Invocation call) {
-        JsonNode node = call.client().get(PercentEncoding.path("nodes", call.node()));
-        ObjectNode known = ValueFormatter.NODES.objectNode();
-        LIMITS.stream().filter(node::has).forEach(name -> known.set(name, node.path(name)));
-        ObjectNode applications = ValueFormatter.NODES.objectNode().set("rabbit", known);
-        applications.set("leveret", call.client().get("/node/settings"));
-        call.say("Application environment of node " + call.node() + " ...");
-        call.tell(
+    private static void printEnvironment(Invocation invocation) {
+        JsonNode node = invocation.client().get(PercentEncoding.path("nodes", invocation.node()));
+        ObjectNode limits = ValueFormatter.NODE_FACTORY.objectNode();
+        LIMITS.stream().filter(node::has).forEach(name -> limits.set(name, node.path(name)));
+        ObjectNode applications = ValueFormatter.NODE_FACTORY.objectNode().set("rabbit", limits);
+        applications.set("leveret", invocation.client().get("/node/settings"));
+        invocation.printInfo("Application environment of node " + invocation.node() + " ...");
+        invocation.printResult(
                 applications.properties().stream()
-                        .map(each -> "{" + each.getKey() + ",\n    [\n" + terms(each.getValue()) + "]}")
+                        .map(entry -> "{" + entry.getKey() + ",\n    [\n" + toErlangTerms(entry.getValue()) + "]}")
                         .collect(Collectors.joining(",\n ", "[", "]")),
                 applications);
     }
 
-    private static String terms(JsonNode settings) {
+    private static String toErlangTerms(JsonNode settings) {
         return settings.properties().stream()
-                .map(each -> "     {" + each.getKey().replaceFirst("^[A-Z].*", "'$0'") + "," + each.getValue() + "}")
+                .map(entry -> "     {" + entry.getKey().replaceFirst("^[A-Z].*", "'$0'") + "," + entry.getValue() + "}")
                 .collect(Collectors.joining(",\n"));
     }
 
-    private static void runtime(Invocation call) {
-        JsonNode overview = call.client().get("/overview");
-        answer(
-                call,
-                "Asking node " + call.node() + " for its Erlang/OTP version...",
-                overview.path(call.has("details") ? "erlang_full_version" : "erlang_version")
+    private static void printRuntimeVersion(Invocation invocation) {
+        JsonNode overview = invocation.client().get("/overview");
+        printValue(
+                invocation,
+                "Asking node " + invocation.node() + " for its Erlang/OTP version...",
+                overview.path(invocation.has("details") ? "erlang_full_version" : "erlang_version")
                         .asString(""));
     }
 
-    private static void peers(Invocation call) {
-        List<String> names = call.client().get("/nodes").values().stream()
+    private static void printPeers(Invocation invocation) {
+        List<String> names = invocation.client().get("/nodes").values().stream()
                 .map(node -> node.path("name").asString(""))
                 .toList();
-        call.say("Discovering peers nodes ...");
-        call.tell(String.join("\n", names), ValueFormatter.NODES.objectNode().set("nodes", ValueFormatter.of(names)));
+        invocation.printInfo("Discovering peers nodes ...");
+        invocation.printResult(
+                String.join("\n", names),
+                ValueFormatter.NODE_FACTORY.objectNode().set("nodes", ValueFormatter.toNode(names)));
     }
 
-    private static void resolve(Invocation call) {
-        boolean isSix = "ipv6".equalsIgnoreCase(call.option("address-family"));
-        String family = isSix ? "IPv6" : "IPv4";
-        call.say("Resolving hostname " + call.argument(0) + " to " + family + " addresses...");
-        List<String> found;
+    private static void resolve(Invocation invocation) {
+        boolean isIpv6 = "ipv6".equalsIgnoreCase(invocation.option("address-family"));
+        String family = isIpv6 ? "IPv6" : "IPv4";
+        invocation.printInfo("Resolving hostname " + invocation.argument(0) + " to " + family + " addresses...");
+        List<String> addresses;
         try {
-            found = Arrays.stream(InetAddress.getAllByName(call.argument(0)))
+            addresses = Arrays.stream(InetAddress.getAllByName(invocation.argument(0)))
                     .map(InetAddress::getHostAddress)
-                    .filter(address -> address.contains(":") == isSix)
+                    .filter(address -> address.contains(":") == isIpv6)
                     .toList();
         } catch (UnknownHostException e) {
-            found = List.of();
+            addresses = List.of();
         }
-        if (found.isEmpty()) {
-            throw CtlException.error(CtlException.DATA, "Hostname does not resolve to an " + family + " address");
+        if (addresses.isEmpty()) {
+            throw CtlException.error(CtlException.DATA_ERROR, "Hostname does not resolve to an " + family + " address");
         }
-        call.tell(
-                String.join("\n", found),
-                HealthVerbs.result(call)
-                        .put("hostname", call.argument(0))
+        invocation.printResult(
+                String.join("\n", addresses),
+                HealthVerbs.okResult(invocation)
+                        .put("hostname", invocation.argument(0))
                         .put("address_family", family)
-                        .set("addresses", ValueFormatter.of(found)));
+                        .set("addresses", ValueFormatter.toNode(addresses)));
     }
 }

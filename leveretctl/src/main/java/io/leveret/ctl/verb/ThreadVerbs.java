@@ -21,15 +21,15 @@ final class ThreadVerbs {
     private static final int SAMPLE_SECONDS = 5;
     private static final int ROWS_ON_SCREEN = 20;
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
-    private static final String EVENT_LOOP = "leveret-loop";
+    private static final String EVENT_LOOP_PREFIX = "leveret-loop";
 
     /** Calls in which a thread waits for work, although Java counts it as running. The last one takes the samples. */
-    private static final Pattern IDLE =
+    private static final Pattern IDLE_FRAME =
             Pattern.compile("(?i)poll|\\.accept|\\.waitFor|SocketDispatcher\\.read|dumpThreads");
 
-    private static final Option SAMPLE_INTERVAL = Option.value(
+    private static final Option SAMPLE_INTERVAL = Option.withValue(
                     "--sample-interval", "<seconds>", "How long to sample (default: 5)")
-            .or("-i");
+            .withAlias("-i");
 
     private ThreadVerbs() {}
 
@@ -39,86 +39,91 @@ final class ThreadVerbs {
                                 "maybe_stuck",
                                 Group.RUNTIME,
                                 "Prints the stack traces of threads that make no progress",
-                                ThreadVerbs::stuck)
+                                ThreadVerbs::printStuckThreads)
                         .withOptions(SAMPLE_INTERVAL),
                 Verb.of(
                                 "observer",
                                 Group.RUNTIME,
                                 "Shows the busiest threads until it is interrupted",
                                 ThreadVerbs::observe)
-                        .withOptions(Option.value("--interval", "<seconds>", "The time between updates (default: 5)")
-                                .or("-i")),
+                        .withOptions(
+                                Option.withValue("--interval", "<seconds>", "The time between updates (default: 5)")
+                                        .withAlias("-i")),
                 Verb.of(
                                 "runtime_thread_stats",
                                 Group.RUNTIME,
                                 "Samples the CPU use of each thread",
-                                ThreadVerbs::statistics)
+                                ThreadVerbs::printStatistics)
                         .withOptions(SAMPLE_INTERVAL));
     }
 
-    private static Map<Long, JsonNode> sample(Invocation call) {
+    private static Map<Long, JsonNode> sample(Invocation invocation) {
         Map<Long, JsonNode> byId = new TreeMap<>();
-        call.client()
+        invocation
+                .client()
                 .get("/node/threads")
-                .forEach(each -> byId.put(each.path("id").asLong(0), each));
+                .forEach(element -> byId.put(element.path("id").asLong(0), element));
         return byId;
     }
 
-    private static void statistics(Invocation call) {
-        int seconds = call.positive("sample-interval", SAMPLE_SECONDS);
-        call.say("Will collect runtime thread stats on " + call.node() + " for " + seconds + " seconds...");
-        busiest(call, seconds, Integer.MAX_VALUE).printList();
+    private static void printStatistics(Invocation invocation) {
+        int seconds = invocation.positiveIntOption("sample-interval", SAMPLE_SECONDS);
+        invocation.printInfo(
+                "Will collect runtime thread stats on " + invocation.node() + " for " + seconds + " seconds...");
+        sampleBusiestThreads(invocation, seconds, Integer.MAX_VALUE).printList();
     }
 
-    private static void observe(Invocation call) {
-        int interval = call.positive("interval", SAMPLE_SECONDS);
+    private static void observe(Invocation invocation) {
+        int interval = invocation.positiveIntOption("interval", SAMPLE_SECONDS);
         // The first screen comes soon.
-        for (int seconds = 1; !call.out().checkError(); seconds = interval) {
-            Listing threads = busiest(call, seconds, ROWS_ON_SCREEN);
-            if (call.isVerbose()) {
-                call.out().print(CLEAR_SCREEN);
+        for (int seconds = 1; !invocation.out().checkError(); seconds = interval) {
+            Listing threads = sampleBusiestThreads(invocation, seconds, ROWS_ON_SCREEN);
+            if (invocation.isVerbose()) {
+                invocation.out().print(CLEAR_SCREEN);
             }
-            call.say("Node " + call.node() + " is " + call.client().state() + ". Ctrl-C ends this view.");
+            invocation.printInfo(
+                    "Node " + invocation.node() + " is " + invocation.client().state() + ". Ctrl-C ends this view.");
             threads.printList();
         }
     }
 
-    private static Listing busiest(Invocation call, int seconds, int rowsMax) {
-        Map<Long, JsonNode> before = sample(call);
+    private static Listing sampleBusiestThreads(Invocation invocation, int seconds, int maxRows) {
+        Map<Long, JsonNode> before = sample(invocation);
         long start = System.nanoTime();
-        Await.pause(seconds);
-        Map<Long, JsonNode> after = sample(call);
+        Await.sleepSeconds(seconds);
+        Map<Long, JsonNode> after = sample(invocation);
         double elapsed = System.nanoTime() - start;
-        ToLongFunction<Long> used = id -> Math.max(0, nanos(after.get(id)) - nanos(before.get(id)));
-        Listing listing = new Listing(call, List.of("cpu_percent", "state", "name"));
+        ToLongFunction<Long> cpuNanosUsed = id -> Math.max(0, cpuNanos(after.get(id)) - cpuNanos(before.get(id)));
+        Listing listing = new Listing(invocation, List.of("cpu_percent", "state", "name"));
         after.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey(Comparator.comparingLong(used).reversed()))
-                .limit(rowsMax)
-                .forEach(each -> listing.add(Map.of(
+                .sorted(Map.Entry.comparingByKey(
+                        Comparator.comparingLong(cpuNanosUsed).reversed()))
+                .limit(maxRows)
+                .forEach(entry -> listing.add(Map.of(
                         "cpu_percent",
-                                ValueFormatter.NODES.numberNode(
-                                        Math.round(1000 * used.applyAsLong(each.getKey()) / elapsed) / 10.0),
-                        "state", each.getValue().path("state"),
-                        "name", each.getValue().path("name"))));
+                                ValueFormatter.NODE_FACTORY.numberNode(
+                                        Math.round(1000 * cpuNanosUsed.applyAsLong(entry.getKey()) / elapsed) / 10.0),
+                        "state", entry.getValue().path("state"),
+                        "name", entry.getValue().path("name"))));
         return listing;
     }
 
-    private static long nanos(@Nullable JsonNode thread) {
+    private static long cpuNanos(@Nullable JsonNode thread) {
         return thread == null ? 0 : thread.path("nanos").asLong(0);
     }
 
-    private static void stuck(Invocation call) {
-        int seconds = call.positive("sample-interval", SAMPLE_SECONDS);
-        Map<Long, JsonNode> suspects = sample(call);
-        call.say("Asking node " + call.node() + " to detect potentially stuck threads...");
-        call.say("There are " + suspects.size() + " threads.");
+    private static void printStuckThreads(Invocation invocation) {
+        int seconds = invocation.positiveIntOption("sample-interval", SAMPLE_SECONDS);
+        Map<Long, JsonNode> suspects = sample(invocation);
+        invocation.printInfo("Asking node " + invocation.node() + " to detect potentially stuck threads...");
+        invocation.printInfo("There are " + suspects.size() + " threads.");
         suspects.values().removeIf(thread -> !hasWork(thread));
         Await.until(seconds, () -> {
-            Map<Long, JsonNode> now = sample(call);
+            Map<Long, JsonNode> current = sample(invocation);
             suspects.entrySet()
-                    .removeIf(each -> !each.getValue()
+                    .removeIf(entry -> !entry.getValue()
                             .path("stack")
-                            .equals(now.getOrDefault(each.getKey(), ValueFormatter.NODES.missingNode())
+                            .equals(current.getOrDefault(entry.getKey(), ValueFormatter.NODE_FACTORY.missingNode())
                                     .path("stack")));
             return suspects.isEmpty();
         });
@@ -133,18 +138,20 @@ final class ThreadVerbs {
                     .append(state);
             thread.path("stack").forEach(frame -> text.append("\n\tat ").append(frame.asString("")));
         }
-        call.tell(text.toString(), ValueFormatter.NODES.arrayNode().addAll(suspects.values()));
+        invocation.printResult(
+                text.toString(), ValueFormatter.NODE_FACTORY.arrayNode().addAll(suspects.values()));
     }
 
     /** Most threads that wait are idle. An event loop must never wait. */
     private static boolean hasWork(JsonNode thread) {
-        String innermost = thread.path("stack").path(0).asString("");
+        String topFrame = thread.path("stack").path(0).asString("");
         return switch (thread.path("state").asString("")) {
             case "blocked" -> true;
-            case "runnable" -> !innermost.isEmpty() && !IDLE.matcher(innermost).find();
+            case "runnable" ->
+                !topFrame.isEmpty() && !IDLE_FRAME.matcher(topFrame).find();
             default ->
                 thread.path("deadlocked").asBoolean(false)
-                        || thread.path("name").asString("").startsWith(EVENT_LOOP);
+                        || thread.path("name").asString("").startsWith(EVENT_LOOP_PREFIX);
         };
     }
 }

@@ -21,9 +21,9 @@ final class ThresholdVerbs {
                         "activate_free_disk_space_monitoring",
                         Group.MONITORING,
                         "Has no effect: free disk space is always monitored",
-                        call -> {
-                            call.client().get("/node");
-                            call.say("Node " + call.node() + " always monitors its free disk space");
+                        invocation -> {
+                            invocation.client().get("/node");
+                            invocation.printInfo("Node " + invocation.node() + " always monitors its free disk space");
                         }),
                 Verb.of(
                                 "set_disk_free_limit",
@@ -39,66 +39,81 @@ final class ThresholdVerbs {
                         .withArguments("<fraction> | absolute <value>", 1, 2));
     }
 
-    private static void setMemory(Invocation call) {
-        if (call.argument(0).equals("absolute")) {
-            if (call.arguments().size() < 2) {
+    private static void setMemory(Invocation invocation) {
+        if (invocation.argument(0).equals("absolute")) {
+            if (invocation.arguments().size() < 2) {
                 throw new UsageException("Error (argument validation): not enough arguments.");
             }
-            long bytes = bytes(call.argument(1));
-            call.client().get("/node");
-            call.say("Setting memory threshold on " + call.node() + " to " + call.argument(1) + " bytes ...");
-            put(call, "/node/memory-limit", ValueFormatter.NODES.objectNode().put("bytes", bytes));
+            long bytes = parseBytes(invocation.argument(1));
+            invocation.client().get("/node");
+            invocation.printInfo("Setting memory threshold on " + invocation.node() + " to " + invocation.argument(1)
+                    + " bytes ...");
+            put(
+                    invocation,
+                    "/node/memory-limit",
+                    ValueFormatter.NODE_FACTORY.objectNode().put("bytes", bytes));
             return;
         }
-        double fraction = fraction(call.argument(0));
-        call.client().get("/node");
-        call.say("Setting memory threshold on " + call.node() + " to " + call.argument(0) + " ...");
-        put(call, "/node/memory-limit", ValueFormatter.NODES.objectNode().put("fraction", fraction));
+        double fraction = parseFraction(invocation.argument(0));
+        invocation.client().get("/node");
+        invocation.printInfo(
+                "Setting memory threshold on " + invocation.node() + " to " + invocation.argument(0) + " ...");
+        put(
+                invocation,
+                "/node/memory-limit",
+                ValueFormatter.NODE_FACTORY.objectNode().put("fraction", fraction));
     }
 
-    private static void setDisk(Invocation call) {
-        if (call.argument(0).equals("mem_relative")) {
-            if (call.arguments().size() < 2) {
+    private static void setDisk(Invocation invocation) {
+        if (invocation.argument(0).equals("mem_relative")) {
+            if (invocation.arguments().size() < 2) {
                 throw new UsageException("Error (argument validation): not enough arguments.");
             }
-            double times = number(call.argument(1));
-            call.client().get("/node");
-            call.say("Setting disk free limit on " + call.node() + " to " + call.argument(1)
+            double multiplier = parseNumber(invocation.argument(1));
+            invocation.client().get("/node");
+            invocation.printInfo("Setting disk free limit on " + invocation.node() + " to " + invocation.argument(1)
                     + " times the total RAM ...");
-            put(call, "/node/disk-limit", ValueFormatter.NODES.objectNode().put("fraction", times));
+            put(
+                    invocation,
+                    "/node/disk-limit",
+                    ValueFormatter.NODE_FACTORY.objectNode().put("fraction", multiplier));
             return;
         }
-        long bytes = bytes(call.argument(0));
-        call.client().get("/node");
-        call.say("Setting disk free limit on " + call.node() + " to " + call.argument(0) + " bytes ...");
-        put(call, "/node/disk-limit", ValueFormatter.NODES.objectNode().put("bytes", bytes));
+        long bytes = parseBytes(invocation.argument(0));
+        invocation.client().get("/node");
+        invocation.printInfo(
+                "Setting disk free limit on " + invocation.node() + " to " + invocation.argument(0) + " bytes ...");
+        put(
+                invocation,
+                "/node/disk-limit",
+                ValueFormatter.NODE_FACTORY.objectNode().put("bytes", bytes));
     }
 
-    private static void put(Invocation call, String path, JsonNode body) {
-        ControlClient.accepted(call.client().ask("PUT", path, body));
+    private static void put(Invocation invocation, String path, JsonNode body) {
+        ControlClient.requireOk(invocation.client().request("PUT", path, body));
     }
 
-    private static double fraction(String text) {
-        double fraction = number(text);
+    private static double parseFraction(String text) {
+        double fraction = parseNumber(text);
         if (fraction < 0 || fraction > 1) {
             throw UsageException.badArgument("The threshold should be a fraction between 0.0 and 1.0");
         }
         return fraction;
     }
 
-    private static double number(String text) {
+    private static double parseNumber(String text) {
         try {
             return Double.parseDouble(text);
         } catch (NumberFormatException e) {
-            throw bad();
+            throw badArgument();
         }
     }
 
-    private static long bytes(String text) {
-        return ByteSize.parse(text).orElseThrow(ThresholdVerbs::bad);
+    private static long parseBytes(String text) {
+        return ByteSize.parse(text).orElseThrow(ThresholdVerbs::badArgument);
     }
 
-    private static UsageException bad() {
-        return new UsageException(CtlException.DATA, "Error (argument validation): Bad argument.");
+    private static UsageException badArgument() {
+        return new UsageException(CtlException.DATA_ERROR, "Error (argument validation): Bad argument.");
     }
 }

@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ArrayNode;
 
 /** The command timeline. */
 final class TimelineVerbs {
-    private static final String LAST = "50";
+    private static final String DEFAULT_COUNT = "50";
     private static final List<String> COLUMNS = List.of("time", "user", "via", "summary", "outcome", "reason");
 
     private TimelineVerbs() {}
@@ -27,24 +27,25 @@ final class TimelineVerbs {
                         "Lists the latest changes and events of the cluster, the newest last",
                         TimelineVerbs::list)
                 .withOptions(
-                        Option.value("--last", "<count>", "How many entries to list; " + LAST + " by default"),
-                        Option.value(
+                        Option.withValue(
+                                "--last", "<count>", "How many entries to list; " + DEFAULT_COUNT + " by default"),
+                        Option.withValue(
                                 "--kind", "<kind>", "Lists only one kind of object, such as policy, user or node")));
     }
 
-    private static void list(Invocation call) {
-        String query = "last=" + PercentEncoding.encode(call.options().getOrDefault("last", LAST)) + "&kind="
-                + PercentEncoding.encode(call.options().getOrDefault("kind", ""));
-        ControlClient.NodeResponse answer = call.client().ask("GET", "/timeline?" + query, null);
-        if (answer.isMissing()) {
+    private static void list(Invocation invocation) {
+        String query = "last=" + PercentEncoding.encode(invocation.options().getOrDefault("last", DEFAULT_COUNT))
+                + "&kind=" + PercentEncoding.encode(invocation.options().getOrDefault("kind", ""));
+        ControlClient.NodeResponse response = invocation.client().request("GET", "/timeline?" + query, null);
+        if (response.isMissing()) {
             throw CtlException.error(
-                    CtlException.UNAVAILABLE, "timeline needs Leveret 1.1.0 or later on " + call.node());
+                    CtlException.UNAVAILABLE, "timeline needs Leveret 1.1.0 or later on " + invocation.node());
         }
-        ArrayNode entries = ValueFormatter.NODES.arrayNode();
-        for (JsonNode each : ControlClient.accepted(answer).body()) {
-            entries.insert(0, each);
+        ArrayNode entries = ValueFormatter.NODE_FACTORY.arrayNode();
+        for (JsonNode element : ControlClient.requireOk(response).body()) {
+            entries.insert(0, element);
         }
-        call.say("Listing the timeline of the cluster ...");
-        new Listing(call, COLUMNS).addAll(entries).printStream();
+        invocation.printInfo("Listing the timeline of the cluster ...");
+        new Listing(invocation, COLUMNS).addAll(entries).printStream();
     }
 }

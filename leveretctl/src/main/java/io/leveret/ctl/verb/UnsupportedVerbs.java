@@ -11,19 +11,19 @@ import java.util.List;
  * instead, so that nobody searches for a mistake in their script.
  */
 final class UnsupportedVerbs {
-    private static final String ERLANG = "Leveret runs on Java, not on Erlang";
-    private static final String MEMBERS =
+    private static final String ERLANG_REASON = "Leveret runs on Java, not on Erlang";
+    private static final String MEMBERS_REASON =
             "The cluster places the replicas of a queue itself. Set a policy with ha-mode, or use 'drain' or 'rebalance'";
-    private static final String SECRETS = "Leveret does not read encrypted Erlang terms."
+    private static final String SECRETS_REASON = "Leveret does not read encrypted Erlang terms."
             + " Put the secret into a file, and name that in a variable such as" + " RABBITMQ_DEFAULT_PASS_FILE";
 
     private UnsupportedVerbs() {}
 
     static List<Verb> all() {
         List<Verb> verbs = new ArrayList<>();
-        add(verbs, ERLANG, "exec", "remote_shell");
-        add(verbs, SECRETS, "encode", "decode");
-        add(verbs, MEMBERS, "add_member", "delete_member", "grow", "shrink");
+        add(verbs, ERLANG_REASON, "exec", "remote_shell");
+        add(verbs, SECRETS_REASON, "encode", "decode");
+        add(verbs, MEMBERS_REASON, "add_member", "delete_member", "grow", "shrink");
         add(verbs, "No queue has a Raft log that holds memory", "reclaim_quorum_memory");
         add(verbs, "Leveret has no streams", "stream_status", "coordinator_status");
         add(verbs, "Leveret has no Khepri. Use 'force_boot'", "force_standalone_khepri_boot");
@@ -36,23 +36,23 @@ final class UnsupportedVerbs {
                 "Leveret keeps mirrored queues, and this would delete all their mirrors. Change each policy with 'set_policy'",
                 "remove_classic_queue_mirroring_from_policies");
         add(verbs, "Leveret has no Mnesia tables. 'export_definitions' shows what is declared", "schema_info");
-        verbs.add(noAlgorithms("list_ciphers", "ciphers"));
-        verbs.add(noAlgorithms("list_hashes", "hash algorithms"));
+        verbs.add(emptyAlgorithmListVerb("list_ciphers", "ciphers"));
+        verbs.add(emptyAlgorithmListVerb("list_hashes", "hash algorithms"));
         return List.copyOf(verbs);
     }
 
     /** Lists what {@code encode} and {@code decode} can use, which is nothing. */
-    private static Verb noAlgorithms(String name, String kind) {
+    private static Verb emptyAlgorithmListVerb(String name, String kind) {
         String summary = "Lists the " + kind + " of 'encode' and 'decode': there are none";
-        return Verb.of(name, Group.CONFIGURATION, summary, call -> {
-            call.say("Listing supported " + kind + " ...");
-            call.print("[]");
+        return Verb.of(name, Group.CONFIGURATION, summary, invocation -> {
+            invocation.printInfo("Listing supported " + kind + " ...");
+            invocation.print("[]");
         });
     }
 
     private static void add(List<Verb> verbs, String reason, String... names) {
         for (String name : names) {
-            verbs.add(Verb.of(name, Group.UNSUPPORTED, reason, call -> refuse(reason))
+            verbs.add(Verb.of(name, Group.UNSUPPORTED, reason, invocation -> refuse(reason))
                     .withArguments("", 0, Verb.ANY_NUMBER));
         }
     }

@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 /** The commands of rabbitmq-upgrade, for scripts that restart one node after the other. */
 final class UpgradeVerbs {
     private static final int AWAIT_SECONDS = 120;
-    private static final String MAINTENANCE = "/node/maintenance";
+    private static final String MAINTENANCE_PATH = "/node/maintenance";
 
     private UpgradeVerbs() {}
 
@@ -39,16 +39,16 @@ final class UpgradeVerbs {
                         "await_online_quorum_plus_one",
                         Group.UPGRADE,
                         "Waits until the cluster and its queues keep their quorum without the node",
-                        call -> await(
-                                call,
+                        invocation -> awaitHealthCheck(
+                                invocation,
                                 "a quorum + 1 of nodes to be online for all quorum queues",
                                 "node-is-quorum-critical")),
                 Verb.of(
                         "await_online_synchronized_mirror",
                         Group.UPGRADE,
                         "Waits until every mirrored queue of the node has a mirror in sync on another node",
-                        call -> await(
-                                call,
+                        invocation -> awaitHealthCheck(
+                                invocation,
                                 "a synchronised mirror be online for all classic mirrored queues",
                                 "node-is-mirror-sync-critical")),
                 Verb.of(
@@ -62,90 +62,96 @@ final class UpgradeVerbs {
      * Waits until a health check passes. A fault that lasts, such as a cluster of two nodes, is only told: no later moment
      * is better for the stop, and a script should go on to its next step.
      */
-    private static void await(Invocation call, String condition, String check) {
-        int seconds = Await.seconds(call, AWAIT_SECONDS);
-        boolean isSingle = call.client().get("/nodes").size() == 1;
-        call.say("Will wait for " + condition + " for " + seconds + " seconds...");
-        if (isSingle) {
-            call.tell(
+    private static void awaitHealthCheck(Invocation invocation, String condition, String check) {
+        int seconds = Await.timeoutSeconds(invocation, AWAIT_SECONDS);
+        boolean isSingleNode = invocation.client().get("/nodes").size() == 1;
+        invocation.printInfo("Will wait for " + condition + " for " + seconds + " seconds...");
+        if (isSingleNode) {
+            invocation.printResult(
                     "Target node seems to be the only one in a single node cluster, the command does not apply",
-                    ValueFormatter.NODES
+                    ValueFormatter.NODE_FACTORY
                             .objectNode()
                             .put("message", "Target node is the only one in its cluster, the check does not apply")
                             .put("result", "ok"));
             return;
         }
-        NodeResponse answer = Await.result(seconds, () -> HealthVerbs.check(call, check), UpgradeVerbs::isFinal);
-        if (!isFinal(answer)) {
+        NodeResponse response =
+                Await.retry(seconds, () -> HealthVerbs.runCheck(invocation, check), UpgradeVerbs::isFinal);
+        if (!isFinal(response)) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
-                    "After " + seconds + " seconds it is still not safe to stop node " + call.node() + ". "
-                            + HealthVerbs.finding(answer));
+                    "After " + seconds + " seconds it is still not safe to stop node " + invocation.node() + ". "
+                            + HealthVerbs.describeFailure(response));
         }
-        if (!answer.isOk()) {
-            String warning = "Warning: waiting does not help. " + HealthVerbs.finding(answer);
-            call.tell(
+        if (!response.isOk()) {
+            String warning = "Warning: waiting does not help. " + HealthVerbs.describeFailure(response);
+            invocation.printResult(
                     warning,
-                    ValueFormatter.NODES.objectNode().put("message", warning).put("result", "ok"));
-        } else if (call.isJson()) {
-            call.print("{\"result\":\"ok\"}");
+                    ValueFormatter.NODE_FACTORY
+                            .objectNode()
+                            .put("message", warning)
+                            .put("result", "ok"));
+        } else if (invocation.isJson()) {
+            invocation.print("{\"result\":\"ok\"}");
         }
     }
 
-    private static boolean isFinal(NodeResponse check) {
-        return check.isOk() || check.body().path("lasting").asBoolean(false);
+    private static boolean isFinal(NodeResponse response) {
+        return response.isOk() || response.body().path("lasting").asBoolean(false);
     }
 
     /** Whether the node is in maintenance mode. */
-    static boolean isDrained(Invocation call) {
-        return call.client()
-                .ask("GET", MAINTENANCE, null)
+    static boolean isDrained(Invocation invocation) {
+        return invocation
+                .client()
+                .request("GET", MAINTENANCE_PATH, null)
                 .body()
                 .path("draining")
                 .asBoolean(false);
     }
 
-    private static void drain(Invocation call) {
-        call.say("Will put node " + call.node()
+    private static void drain(Invocation invocation) {
+        invocation.printInfo("Will put node " + invocation.node()
                 + " into maintenance mode. The node will no longer serve any client traffic!");
-        String path = MAINTENANCE + (call.has("sync") ? "?sync=true" : "");
-        setMaintenance(call, "PUT", path);
-        NodeResponse network = call.client().ask("GET", "/health/checks/network-partitions", null);
-        SafetyVerbs.networkProblems(network.body()).forEach(call::warn);
-        int seconds = Await.seconds(call, AWAIT_SECONDS);
-        Await.until(seconds, () -> left(call.client().get(path)).isEmpty());
-        JsonNode progress = call.client().get(path);
-        if (!left(progress).isEmpty()) {
+        String path = MAINTENANCE_PATH + (invocation.has("sync") ? "?sync=true" : "");
+        setMaintenance(invocation, "PUT", path);
+        NodeResponse networkCheck = invocation.client().request("GET", "/health/checks/network-partitions", null);
+        SafetyVerbs.networkProblems(networkCheck.body()).forEach(invocation::warn);
+        int seconds = Await.timeoutSeconds(invocation, AWAIT_SECONDS);
+        Await.until(
+                seconds, () -> describeRemaining(invocation.client().get(path)).isEmpty());
+        JsonNode progress = invocation.client().get(path);
+        if (!describeRemaining(progress).isEmpty()) {
             throw CtlException.error(
                     CtlException.TIMED_OUT,
-                    "After " + seconds + " seconds the node still has " + left(progress)
+                    "After " + seconds + " seconds the node still has " + describeRemaining(progress)
                             + ". It continues to drain: run 'drain' again to wait longer, or 'revive'.");
         }
         progress.path("staying")
-                .forEach(queue ->
-                        call.say("Queue " + queue.asString("") + " stays: no node in service has a mirror in sync."));
+                .forEach(queue -> invocation.printInfo(
+                        "Queue " + queue.asString("") + " stays: no node in service has a mirror in sync."));
     }
 
-    private static String left(JsonNode progress) {
+    private static String describeRemaining(JsonNode progress) {
         return Stream.of("connections", "leaders", "shovels")
                 .filter(kind -> progress.path(kind).asLong(0) > 0)
                 .map(kind -> progress.path(kind) + " " + kind)
                 .collect(Collectors.joining(", "));
     }
 
-    private static void revive(Invocation call) {
-        call.say("Will put node " + call.node() + " back into regular operating mode.");
-        setMaintenance(call, "DELETE", MAINTENANCE);
+    private static void revive(Invocation invocation) {
+        invocation.printInfo("Will put node " + invocation.node() + " back into regular operating mode.");
+        setMaintenance(invocation, "DELETE", MAINTENANCE_PATH);
     }
 
-    private static void setMaintenance(Invocation call, String method, String path) {
-        ControlClient.accepted(call.client().ask(method, path, null));
+    private static void setMaintenance(Invocation invocation, String method, String path) {
+        ControlClient.requireOk(invocation.client().request(method, path, null));
     }
 
-    private static void rebalance(Invocation call) {
-        call.client().get("/node");
-        call.say("Executing post upgrade tasks...");
-        call.say("Rebalancing queue masters...");
-        QueueOperationWaiter.rebalance(call, "");
+    private static void rebalance(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Executing post upgrade tasks...");
+        invocation.printInfo("Rebalancing queue masters...");
+        QueueOperationWaiter.rebalance(invocation, "");
     }
 }

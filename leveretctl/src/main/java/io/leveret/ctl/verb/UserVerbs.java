@@ -43,7 +43,8 @@ final class UserVerbs {
                                 "hash_password",
                                 Group.USERS,
                                 "Hashes a password, for a definitions file. Needs no node",
-                                call -> call.tell(SaltedHash.of(password(call, 0), new SecureRandom())))
+                                invocation -> invocation.printResult(
+                                        SaltedHash.of(readPassword(invocation, 0), new SecureRandom())))
                         .withArguments("[<password>]", 0, 1),
                 Verb.of(
                                 "authenticate_user",
@@ -69,7 +70,7 @@ final class UserVerbs {
                         .withArguments("<username>"),
                 Verb.of("list_user_limits", Group.USERS, "Displays configured user limits", UserVerbs::listLimits)
                         .withOptions(
-                                Option.value("--user", "<username>", "The user (default: guest)"),
+                                Option.withValue("--user", "<username>", "The user (default: guest)"),
                                 Option.flag("--global", "Lists the limits of all users")),
                 Verb.of("list_users", Group.USERS, "List user names and tags", UserVerbs::list),
                 Verb.of("set_user_limits", Group.USERS, "Sets user limits", UserVerbs::setLimits)
@@ -78,28 +79,28 @@ final class UserVerbs {
                         .withArguments("<username> <tag> [...]", 1, Verb.ANY_NUMBER));
     }
 
-    private static String path(Invocation call) {
-        return PercentEncoding.path("users", call.argument(0));
+    private static String path(Invocation invocation) {
+        return PercentEncoding.path("users", invocation.argument(0));
     }
 
-    private static @Nullable JsonNode user(Invocation call) {
-        NodeResponse answer = call.client().ask("GET", path(call), null);
-        return answer.isMissing() ? null : ControlClient.accepted(answer).body();
+    private static @Nullable JsonNode fetchUser(Invocation invocation) {
+        NodeResponse response = invocation.client().request("GET", path(invocation), null);
+        return response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
 
-    private static JsonNode existing(Invocation call, @Nullable JsonNode user) {
+    private static JsonNode requireExisting(Invocation invocation, @Nullable JsonNode user) {
         if (user == null) {
-            throw CtlException.error(CtlException.NO_USER, "User \"" + call.argument(0) + "\" does not exist");
+            throw CtlException.error(CtlException.NO_USER, "User \"" + invocation.argument(0) + "\" does not exist");
         }
         return user;
     }
 
     /** The password: this argument, or a line from standard input. */
-    private static String password(Invocation call, int index) {
-        if (call.arguments().size() > index) {
-            return call.argument(index);
+    private static String readPassword(Invocation invocation, int index) {
+        if (invocation.arguments().size() > index) {
+            return invocation.argument(index);
         }
-        call.say("Password: ");
+        invocation.printInfo("Password: ");
         try {
             String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
             return line == null ? "" : line;
@@ -108,137 +109,148 @@ final class UserVerbs {
         }
     }
 
-    private static void add(Invocation call) {
-        if (call.argument(0).isEmpty()) {
+    private static void add(Invocation invocation) {
+        if (invocation.argument(0).isEmpty()) {
             throw UsageException.badArgument("user cannot be an empty string");
         }
-        JsonNode user = user(call);
-        call.say("Adding user \"" + call.argument(0) + "\" ...");
+        JsonNode user = fetchUser(invocation);
+        invocation.printInfo("Adding user \"" + invocation.argument(0) + "\" ...");
         if (user != null) {
-            throw CtlException.error(CtlException.SOFTWARE, "User \"" + call.argument(0) + "\" already exists");
+            throw CtlException.error(CtlException.SOFTWARE, "User \"" + invocation.argument(0) + "\" already exists");
         }
-        String password = password(call, 1);
-        ObjectNode body = call.has("pre-hashed-password")
-                ? ValueFormatter.NODES.objectNode().put("password_hash", password)
-                : withPassword(password);
-        put(call, body.set("tags", ValueFormatter.NODES.arrayNode()));
-        call.say("Done. Don't forget to grant the user permissions to some virtual hosts! See '" + call.program()
-                + " help set_permissions' to learn more.");
+        String password = readPassword(invocation, 1);
+        ObjectNode body = invocation.has("pre-hashed-password")
+                ? ValueFormatter.NODE_FACTORY.objectNode().put("password_hash", password)
+                : passwordBody(password);
+        putUser(invocation, body.set("tags", ValueFormatter.NODE_FACTORY.arrayNode()));
+        invocation.printInfo("Done. Don't forget to grant the user permissions to some virtual hosts! See '"
+                + invocation.program() + " help set_permissions' to learn more.");
     }
 
-    private static ObjectNode withPassword(String password) {
-        ObjectNode body = ValueFormatter.NODES.objectNode();
+    private static ObjectNode passwordBody(String password) {
+        ObjectNode body = ValueFormatter.NODE_FACTORY.objectNode();
         // An empty hash means that the user cannot log in with a password.
         return password.isEmpty() ? body.put("password_hash", "") : body.put("password", password);
     }
 
-    private static void put(Invocation call, JsonNode body) {
-        ControlClient.accepted(call.client().ask("PUT", path(call), body));
+    private static void putUser(Invocation invocation, JsonNode body) {
+        ControlClient.requireOk(invocation.client().request("PUT", path(invocation), body));
     }
 
-    private static void authenticate(Invocation call) {
-        call.client().get("/node");
-        String user = call.argument(0);
-        call.say("Authenticating user \"" + user + "\" ...");
-        if (authenticated(call, user, password(call, 1)) == null) {
+    private static void authenticate(Invocation invocation) {
+        invocation.client().get("/node");
+        String user = invocation.argument(0);
+        invocation.printInfo("Authenticating user \"" + user + "\" ...");
+        if (verifyCredentials(invocation, user, readPassword(invocation, 1)) == null) {
             throw CtlException.error(
-                    CtlException.DATA,
+                    CtlException.DATA_ERROR,
                     "Error: failed to authenticate user \"" + user + "\"\nuser '" + user + "' - invalid credentials");
         }
-        if (call.isJson()) {
-            call.tell("Success");
+        if (invocation.isJson()) {
+            invocation.printResult("Success");
         }
-        call.conclude("Success");
+        invocation.printOutcome("Success");
     }
 
     /** The user, or null for wrong credentials. If the node cannot tell, as under the login throttle, the command fails. */
-    static @Nullable JsonNode authenticated(Invocation call, String user, String password) {
-        NodeResponse answer =
-                call.client().ask("POST", "/authenticate?by=operator&with=password", credentials(user, password));
-        return answer.status() == 401 ? null : ControlClient.accepted(answer).body();
+    static @Nullable JsonNode verifyCredentials(Invocation invocation, String user, String password) {
+        NodeResponse response = invocation
+                .client()
+                .request("POST", "/authenticate?by=operator&with=password", credentials(user, password));
+        return response.status() == 401
+                ? null
+                : ControlClient.requireOk(response).body();
     }
 
     /** The login counts as one from the node's own host. */
     static ObjectNode credentials(String user, String password) {
-        return ValueFormatter.NODES
+        return ValueFormatter.NODE_FACTORY
                 .objectNode()
                 .put("username", user)
                 .put("password", password)
                 .put("peer_host", "127.0.0.1");
     }
 
-    private static void changePassword(Invocation call) {
-        JsonNode user = user(call);
-        call.say("Changing password for user \"" + call.argument(0) + "\" ...");
-        put(
-                call,
-                withPassword(password(call, 1)).set("tags", existing(call, user).path("tags")));
+    private static void changePassword(Invocation invocation) {
+        JsonNode user = fetchUser(invocation);
+        invocation.printInfo("Changing password for user \"" + invocation.argument(0) + "\" ...");
+        putUser(
+                invocation,
+                passwordBody(readPassword(invocation, 1))
+                        .set("tags", requireExisting(invocation, user).path("tags")));
     }
 
-    private static void clearPassword(Invocation call) {
-        JsonNode user = user(call);
-        call.say("Clearing password for user \"" + call.argument(0) + "\" ...");
-        put(call, withPassword("").set("tags", existing(call, user).path("tags")));
+    private static void clearPassword(Invocation invocation) {
+        JsonNode user = fetchUser(invocation);
+        invocation.printInfo("Clearing password for user \"" + invocation.argument(0) + "\" ...");
+        putUser(
+                invocation,
+                passwordBody("").set("tags", requireExisting(invocation, user).path("tags")));
     }
 
-    private static void setTags(Invocation call) {
-        JsonNode user = user(call);
-        List<String> tags = call.arguments().subList(1, call.arguments().size());
-        call.say("Setting tags for user \"" + call.argument(0) + "\" to [" + String.join(", ", tags) + "] ...");
-        ObjectNode body = ValueFormatter.NODES.objectNode();
-        body.set("password_hash", existing(call, user).path("password_hash"));
-        body.set("hashing_algorithm", existing(call, user).path("hashing_algorithm"));
-        body.set("tags", ValueFormatter.of(tags));
-        put(call, body);
+    private static void setTags(Invocation invocation) {
+        JsonNode user = fetchUser(invocation);
+        List<String> tags =
+                invocation.arguments().subList(1, invocation.arguments().size());
+        invocation.printInfo(
+                "Setting tags for user \"" + invocation.argument(0) + "\" to [" + String.join(", ", tags) + "] ...");
+        ObjectNode body = ValueFormatter.NODE_FACTORY.objectNode();
+        body.set("password_hash", requireExisting(invocation, user).path("password_hash"));
+        body.set("hashing_algorithm", requireExisting(invocation, user).path("hashing_algorithm"));
+        body.set("tags", ValueFormatter.toNode(tags));
+        putUser(invocation, body);
     }
 
-    private static void delete(Invocation call) {
-        call.client().get("/node");
-        call.say("Deleting user \"" + call.argument(0) + "\" ...");
-        call.client()
-                .ask("DELETE", path(call), null)
-                .found(CtlException.error(CtlException.NO_USER, "User \"" + call.argument(0) + "\" does not exist"));
+    private static void delete(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Deleting user \"" + invocation.argument(0) + "\" ...");
+        invocation
+                .client()
+                .request("DELETE", path(invocation), null)
+                .bodyOrThrow(CtlException.error(
+                        CtlException.NO_USER, "User \"" + invocation.argument(0) + "\" does not exist"));
     }
 
-    private static void list(Invocation call) {
-        JsonNode users = call.client().get("/users");
-        call.say("Listing users ...");
-        Listing listing = new Listing(call, List.of("user", "tags"));
+    private static void list(Invocation invocation) {
+        JsonNode users = invocation.client().get("/users");
+        invocation.printInfo("Listing users ...");
+        Listing listing = new Listing(invocation, List.of("user", "tags"));
         users.forEach(user -> listing.add(Map.of("user", user.path("name"), "tags", user.path("tags"))));
         listing.printStream();
     }
 
-    private static void listLimits(Invocation call) {
-        if (call.has("global")) {
-            JsonNode limits = call.client().get("/user-limits");
-            call.say("Listing limits for all users ...");
-            Listing listing = new Listing(call, List.of("user", "limits"));
-            limits.forEach(each -> listing.add(Map.of(
+    private static void listLimits(Invocation invocation) {
+        if (invocation.has("global")) {
+            JsonNode limits = invocation.client().get("/user-limits");
+            invocation.printInfo("Listing limits for all users ...");
+            Listing listing = new Listing(invocation, List.of("user", "limits"));
+            limits.forEach(element -> listing.add(Map.of(
                     "user",
-                    each.path("user"),
+                    element.path("user"),
                     "limits",
-                    ValueFormatter.of(ValueFormatter.sortedJson(each.path("value"))))));
+                    ValueFormatter.toNode(ValueFormatter.sortedJson(element.path("value"))))));
             listing.printList();
             return;
         }
-        String user = call.options().getOrDefault("user", "guest");
-        NodeResponse answer = call.client().ask("GET", PercentEncoding.path("user-limits", user), null);
-        call.say("Listing limits for user \"" + user + "\" ...");
-        JsonNode first = answer.found(noSuchUser(user)).path(0);
-        call.print(first.has("value") ? ValueFormatter.sortedJson(first.path("value")) : "{}");
+        String user = invocation.options().getOrDefault("user", "guest");
+        NodeResponse response = invocation.client().request("GET", PercentEncoding.path("user-limits", user), null);
+        invocation.printInfo("Listing limits for user \"" + user + "\" ...");
+        JsonNode first = response.bodyOrThrow(noSuchUser(user)).path(0);
+        invocation.print(first.has("value") ? ValueFormatter.sortedJson(first.path("value")) : "{}");
     }
 
     static CtlException noSuchUser(String user) {
         return CtlException.error(CtlException.UNAVAILABLE, "{:no_such_user, \"" + user + "\"}");
     }
 
-    private static void setLimits(Invocation call) {
-        call.client().get("/node");
-        call.say("Setting user limits to \"" + call.argument(1) + "\" for user \"" + call.argument(0) + "\" ...");
-        JsonNode limits = PolicyVerbs.parsed(call.argument(1));
-        List<String> known = List.of("max-connections", "max-channels");
+    private static void setLimits(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Setting user limits to \"" + invocation.argument(1) + "\" for user \""
+                + invocation.argument(0) + "\" ...");
+        JsonNode limits = PolicyVerbs.parseJson(invocation.argument(1));
+        List<String> supportedLimits = List.of("max-connections", "max-channels");
         limits.properties().stream()
-                .filter(entry -> !known.contains(entry.getKey()))
+                .filter(entry -> !supportedLimits.contains(entry.getKey()))
                 .findFirst()
                 .ifPresent(entry -> {
                     throw CtlException.error(
@@ -246,27 +258,29 @@ final class UserVerbs {
                             "Unrecognised terms [{<<\"" + entry.getKey() + "\">>," + entry.getValue()
                                     + "}] in user-limits");
                 });
-        if (user(call) == null) {
-            throw noSuchUser(call.argument(0));
+        if (fetchUser(invocation) == null) {
+            throw noSuchUser(invocation.argument(0));
         }
         limits.properties().forEach(entry -> {
-            ObjectNode body = ValueFormatter.NODES.objectNode().set("value", entry.getValue());
-            NodeResponse answer = call.client()
-                    .ask("PUT", PercentEncoding.path("user-limits", call.argument(0), entry.getKey()), body);
-            ControlClient.accepted(answer);
+            ObjectNode body = ValueFormatter.NODE_FACTORY.objectNode().set("value", entry.getValue());
+            NodeResponse response = invocation
+                    .client()
+                    .request("PUT", PercentEncoding.path("user-limits", invocation.argument(0), entry.getKey()), body);
+            ControlClient.requireOk(response);
         });
     }
 
-    private static void clearLimits(Invocation call) {
-        call.client().get("/node");
-        String user = call.argument(0);
-        boolean isAll = call.argument(1).equals("all");
-        call.say("Clearing " + (isAll ? "all limits" : "\"" + call.argument(1) + "\" limit") + " for user \"" + user
-                + "\" ...");
-        for (String limit : isAll ? List.of("max-connections", "max-channels") : List.of(call.argument(1))) {
-            call.client()
-                    .ask("DELETE", PercentEncoding.path("user-limits", user, limit), null)
-                    .requireGone();
+    private static void clearLimits(Invocation invocation) {
+        invocation.client().get("/node");
+        String user = invocation.argument(0);
+        boolean clearsAll = invocation.argument(1).equals("all");
+        invocation.printInfo("Clearing " + (clearsAll ? "all limits" : "\"" + invocation.argument(1) + "\" limit")
+                + " for user \"" + user + "\" ...");
+        for (String limit : clearsAll ? List.of("max-connections", "max-channels") : List.of(invocation.argument(1))) {
+            invocation
+                    .client()
+                    .request("DELETE", PercentEncoding.path("user-limits", user, limit), null)
+                    .requireOkOrMissing();
         }
     }
 }

@@ -53,7 +53,7 @@ public final class Verbs {
             .sorted(Comparator.comparing(Verb::group).thenComparing(Verb::name))
             .toList();
 
-    private static final double NEAR = 0.85;
+    private static final double MIN_SIMILARITY = 0.85;
 
     private Verbs() {}
 
@@ -62,14 +62,14 @@ public final class Verbs {
     }
 
     /** The command with the most similar name, or null when none is similar enough. */
-    public static @Nullable String nearest(String name) {
+    public static @Nullable String findMostSimilar(String name) {
         String best = null;
-        double bestLikeness = NEAR;
+        double bestSimilarity = MIN_SIMILARITY;
         for (Verb verb : ALL) {
-            int longer = Math.max(verb.name().length(), name.length());
-            double likeness = 1.0 - (double) EditDistance.between(verb.name(), name) / longer;
-            if (likeness > bestLikeness) {
-                bestLikeness = likeness;
+            int maxLength = Math.max(verb.name().length(), name.length());
+            double similarity = 1.0 - (double) EditDistance.between(verb.name(), name) / maxLength;
+            if (similarity > bestSimilarity) {
+                bestSimilarity = similarity;
                 best = verb.name();
             }
         }

@@ -22,11 +22,12 @@ final class VhostVerbs {
             Set.of("name", "description", "tags", "default_queue_type", "tracing", "cluster_state");
     private static final List<String> LIMITS = List.of("max-connections", "max-queues");
 
-    private static final Option[] METADATA = {
-        Option.value("--description", "<description>", "A description of the virtual host")
-                .or("-d"),
-        Option.value("--tags", "<tag,...>", "Its tags, separated by commas"),
-        Option.value("--default-queue-type", "<type>", "classic or quorum, for queues that are declared without a type")
+    private static final Option[] METADATA_OPTIONS = {
+        Option.withValue("--description", "<description>", "A description of the virtual host")
+                .withAlias("-d"),
+        Option.withValue("--tags", "<tag,...>", "Its tags, separated by commas"),
+        Option.withValue(
+                "--default-queue-type", "<type>", "classic or quorum, for queues that are declared without a type")
     };
 
     private VhostVerbs() {}
@@ -41,21 +42,21 @@ final class VhostVerbs {
                         .withOptions(Option.VHOST),
                 Verb.of("add_vhost", Group.VHOSTS, "Creates a virtual host", VhostVerbs::add)
                         .withArguments("<vhost>")
-                        .withOptions(METADATA),
+                        .withOptions(METADATA_OPTIONS),
                 Verb.of(
                                 "update_vhost_metadata",
                                 Group.VHOSTS,
                                 "Changes the description, tags or default queue type of a virtual host",
                                 VhostVerbs::update)
                         .withArguments("<vhost>")
-                        .withOptions(METADATA),
+                        .withOptions(METADATA_OPTIONS),
                 Verb.of(
                         "reconcile_vhosts",
                         Group.VHOSTS,
                         "Has no effect: every virtual host runs on every node",
-                        call -> {
-                            call.client().get("/node");
-                            call.say("All virtual hosts run on all running nodes");
+                        invocation -> {
+                            invocation.client().get("/node");
+                            invocation.printInfo("All virtual hosts run on all running nodes");
                         }),
                 Verb.of("clear_vhost_limits", Group.VHOSTS, "Clears virtual host limits", VhostVerbs::clearLimits)
                         .withOptions(Option.VHOST),
@@ -78,124 +79,138 @@ final class VhostVerbs {
                                 "trace_off",
                                 Group.VHOSTS,
                                 "Stops copying messages to the exchange amq.rabbitmq.trace",
-                                call -> trace(call, false))
+                                invocation -> trace(invocation, false))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "trace_on",
                                 Group.VHOSTS,
                                 "Copies all messages that clients publish or get to the exchange amq.rabbitmq.trace",
-                                call -> trace(call, true))
+                                invocation -> trace(invocation, true))
                         .withOptions(Option.VHOST));
     }
 
-    private static void add(Invocation call) {
-        call.client().get("/node");
-        call.say("Adding vhost \"" + call.argument(0) + "\" ...");
-        save(call);
+    private static void add(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Adding vhost \"" + invocation.argument(0) + "\" ...");
+        save(invocation);
     }
 
-    private static void update(Invocation call) {
-        NodeResponse known = call.client().ask("GET", PercentEncoding.path("vhosts", call.argument(0)), null);
-        call.say("Updating metadata of vhost \"" + call.argument(0) + "\" ...");
-        if (known.isMissing()) {
-            throw CtlException.noVhost(call.argument(0));
+    private static void update(Invocation invocation) {
+        NodeResponse existing =
+                invocation.client().request("GET", PercentEncoding.path("vhosts", invocation.argument(0)), null);
+        invocation.printInfo("Updating metadata of vhost \"" + invocation.argument(0) + "\" ...");
+        if (existing.isMissing()) {
+            throw CtlException.noVhost(invocation.argument(0));
         }
-        save(call);
+        save(invocation);
     }
 
-    private static void save(Invocation call) {
-        ObjectNode body = ValueFormatter.NODES.objectNode();
-        if (call.has("description")) {
-            body.put("description", call.option("description"));
+    private static void save(Invocation invocation) {
+        ObjectNode body = ValueFormatter.NODE_FACTORY.objectNode();
+        if (invocation.has("description")) {
+            body.put("description", invocation.option("description"));
         }
-        if (call.has("default-queue-type")) {
-            body.put("default_queue_type", call.option("default-queue-type"));
+        if (invocation.has("default-queue-type")) {
+            body.put("default_queue_type", invocation.option("default-queue-type"));
         }
-        if (call.has("tags")) {
+        if (invocation.has("tags")) {
             body.set(
                     "tags",
-                    ValueFormatter.of(List.of(
-                            call.options().getOrDefault("tags", "").strip().split("\\s*,\\s*"))));
+                    ValueFormatter.toNode(List.of(invocation
+                            .options()
+                            .getOrDefault("tags", "")
+                            .strip()
+                            .split("\\s*,\\s*"))));
         }
-        ControlClient.accepted(call.client().ask("PUT", PercentEncoding.path("vhosts", call.argument(0)), body));
+        ControlClient.requireOk(
+                invocation.client().request("PUT", PercentEncoding.path("vhosts", invocation.argument(0)), body));
     }
 
-    private static void delete(Invocation call) {
-        call.client().get("/node");
-        call.say("Deleting vhost \"" + call.argument(0) + "\" ...");
-        call.client()
-                .ask("DELETE", PercentEncoding.path("vhosts", call.argument(0)), null)
-                .found(CtlException.noVhost(call.argument(0)));
+    private static void delete(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Deleting vhost \"" + invocation.argument(0) + "\" ...");
+        invocation
+                .client()
+                .request("DELETE", PercentEncoding.path("vhosts", invocation.argument(0)), null)
+                .bodyOrThrow(CtlException.noVhost(invocation.argument(0)));
     }
 
-    private static void trace(Invocation call, boolean isOn) {
-        call.say((isOn ? "Starting" : "Stopping") + " tracing for vhost \"" + call.vhost() + "\" ...");
-        String path = PercentEncoding.path("vhosts", call.vhost());
-        if (call.client().ask("GET", path, null).isMissing()) {
-            throw CtlException.noVhost(call.vhost());
+    private static void trace(Invocation invocation, boolean isEnabled) {
+        invocation.printInfo(
+                (isEnabled ? "Starting" : "Stopping") + " tracing for vhost \"" + invocation.vhost() + "\" ...");
+        String path = PercentEncoding.path("vhosts", invocation.vhost());
+        if (invocation.client().request("GET", path, null).isMissing()) {
+            throw CtlException.noVhost(invocation.vhost());
         }
-        ControlClient.accepted(
-                call.client().ask("PUT", path, ValueFormatter.NODES.objectNode().put("tracing", isOn)));
-        call.conclude("Trace " + (isOn ? "enabled" : "disabled") + " for vhost " + call.vhost());
+        ControlClient.requireOk(invocation
+                .client()
+                .request("PUT", path, ValueFormatter.NODE_FACTORY.objectNode().put("tracing", isEnabled)));
+        invocation.printOutcome("Trace " + (isEnabled ? "enabled" : "disabled") + " for vhost " + invocation.vhost());
     }
 
-    private static void setTags(Invocation call) {
-        call.client().get("/node");
-        List<String> tags = call.arguments().subList(1, call.arguments().size());
-        call.say("Setting tags for virtual host \"" + call.argument(0) + "\" to [" + String.join(", ", tags) + "] ...");
-        String path = PercentEncoding.path("vhosts", call.argument(0));
-        if (call.client().ask("GET", path, null).isMissing()) {
-            throw CtlException.error(CtlException.DATA, "Virtual host \"" + call.argument(0) + "\" does not exist");
+    private static void setTags(Invocation invocation) {
+        invocation.client().get("/node");
+        List<String> tags =
+                invocation.arguments().subList(1, invocation.arguments().size());
+        invocation.printInfo("Setting tags for virtual host \"" + invocation.argument(0) + "\" to ["
+                + String.join(", ", tags) + "] ...");
+        String path = PercentEncoding.path("vhosts", invocation.argument(0));
+        if (invocation.client().request("GET", path, null).isMissing()) {
+            throw CtlException.error(
+                    CtlException.DATA_ERROR, "Virtual host \"" + invocation.argument(0) + "\" does not exist");
         }
-        JsonNode body = ValueFormatter.NODES.objectNode().set("tags", ValueFormatter.of(tags));
-        ControlClient.accepted(call.client().ask("PUT", path, body));
+        JsonNode body = ValueFormatter.NODE_FACTORY.objectNode().set("tags", ValueFormatter.toNode(tags));
+        ControlClient.requireOk(invocation.client().request("PUT", path, body));
     }
 
-    private static void list(Invocation call) {
-        List<String> columns = Listing.columns(call, List.of("name"), COLUMNS);
-        JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
-        call.say("Listing vhosts ...");
-        new Listing(call, columns).addAll(vhosts).printStream();
+    private static void list(Invocation invocation) {
+        List<String> columns = Listing.requestedColumns(invocation, List.of("name"), COLUMNS);
+        JsonNode vhosts = invocation.client().get("/vhosts?disable_stats=true");
+        invocation.printInfo("Listing vhosts ...");
+        new Listing(invocation, columns).addAll(vhosts).printStream();
     }
 
-    private static void checkExists(Invocation call) {
-        if (call.client()
-                .ask("GET", PercentEncoding.path("vhosts", call.vhost()), null)
+    private static void checkExists(Invocation invocation) {
+        if (invocation
+                .client()
+                .request("GET", PercentEncoding.path("vhosts", invocation.vhost()), null)
                 .isMissing()) {
-            throw CtlException.noVhost(call.vhost());
+            throw CtlException.noVhost(invocation.vhost());
         }
     }
 
-    private static void listLimits(Invocation call) {
-        String path = call.has("global") ? "/vhost-limits" : PercentEncoding.path("vhost-limits", call.vhost());
-        NodeResponse answer = call.client().ask("GET", path, null);
-        call.say(
-                call.has("global")
+    private static void listLimits(Invocation invocation) {
+        String path =
+                invocation.has("global") ? "/vhost-limits" : PercentEncoding.path("vhost-limits", invocation.vhost());
+        NodeResponse response = invocation.client().request("GET", path, null);
+        invocation.printInfo(
+                invocation.has("global")
                         ? "Listing limits for all vhosts ..."
-                        : "Listing limits for vhost \"" + call.vhost() + "\" ...");
-        if (!call.has("global")) {
-            checkExists(call);
+                        : "Listing limits for vhost \"" + invocation.vhost() + "\" ...");
+        if (!invocation.has("global")) {
+            checkExists(invocation);
         }
-        JsonNode limits = ControlClient.accepted(answer).body();
-        if (call.has("global") || call.isJson()) {
-            Listing listing = new Listing(call, List.of("vhost", "limits"));
-            limits.forEach(each -> listing.add(Map.of(
+        JsonNode limits = ControlClient.requireOk(response).body();
+        if (invocation.has("global") || invocation.isJson()) {
+            Listing listing = new Listing(invocation, List.of("vhost", "limits"));
+            limits.forEach(element -> listing.add(Map.of(
                     "vhost",
-                    each.path("vhost"),
+                    element.path("vhost"),
                     "limits",
-                    ValueFormatter.of(ValueFormatter.sortedJson(each.path("value"))))));
+                    ValueFormatter.toNode(ValueFormatter.sortedJson(element.path("value"))))));
             listing.printList();
             return;
         }
         JsonNode first = limits.path(0).path("value");
-        call.print(first.isObject() && !first.isEmpty() ? ValueFormatter.sortedJson(first) : "");
+        invocation.print(first.isObject() && !first.isEmpty() ? ValueFormatter.sortedJson(first) : "");
     }
 
-    private static void setLimits(Invocation call) {
-        call.client().get("/node");
-        call.say("Setting vhost limits to \"" + call.argument(0) + "\" for vhost \"" + call.vhost() + "\" ...");
-        JsonNode limits = PolicyVerbs.parsed(call.argument(0));
-        checkExists(call);
+    private static void setLimits(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Setting vhost limits to \"" + invocation.argument(0) + "\" for vhost \""
+                + invocation.vhost() + "\" ...");
+        JsonNode limits = PolicyVerbs.parseJson(invocation.argument(0));
+        checkExists(invocation);
         limits.properties().stream()
                 .filter(entry -> !LIMITS.contains(entry.getKey()))
                 .findFirst()
@@ -206,33 +221,36 @@ final class VhostVerbs {
                                     + entry.getValue() + "}] in limits\n");
                 });
         limits.properties()
-                .forEach(entry -> ControlClient.accepted(call.client()
-                        .ask(
+                .forEach(entry -> ControlClient.requireOk(invocation
+                        .client()
+                        .request(
                                 "PUT",
-                                PercentEncoding.path("vhost-limits", call.vhost(), entry.getKey()),
-                                ValueFormatter.NODES.objectNode().set("value", entry.getValue()))));
+                                PercentEncoding.path("vhost-limits", invocation.vhost(), entry.getKey()),
+                                ValueFormatter.NODE_FACTORY.objectNode().set("value", entry.getValue()))));
     }
 
-    private static void clearLimits(Invocation call) {
-        call.client().get("/node");
-        call.say("Clearing vhost \"" + call.vhost() + "\" limits ...");
+    private static void clearLimits(Invocation invocation) {
+        invocation.client().get("/node");
+        invocation.printInfo("Clearing vhost \"" + invocation.vhost() + "\" limits ...");
         for (String limit : LIMITS) {
-            call.client()
-                    .ask("DELETE", PercentEncoding.path("vhost-limits", call.vhost(), limit), null)
-                    .requireGone();
+            invocation
+                    .client()
+                    .request("DELETE", PercentEncoding.path("vhost-limits", invocation.vhost(), limit), null)
+                    .requireOkOrMissing();
         }
     }
 
-    private static void restartVhost(Invocation call) {
-        boolean isMissing = call.client()
-                .ask("GET", PercentEncoding.path("vhosts", call.vhost()), null)
+    private static void restartVhost(Invocation invocation) {
+        boolean isMissing = invocation
+                .client()
+                .request("GET", PercentEncoding.path("vhosts", invocation.vhost()), null)
                 .isMissing();
-        String where = "'" + call.vhost() + "' on node '" + call.node() + "'";
-        call.say("Trying to restart vhost " + where + " ...");
+        String location = "'" + invocation.vhost() + "' on node '" + invocation.node() + "'";
+        invocation.printInfo("Trying to restart vhost " + location + " ...");
         if (isMissing) {
             throw CtlException.error(
-                    CtlException.SOFTWARE, "Failed to start vhost " + where + ": there is no such virtual host");
+                    CtlException.SOFTWARE, "Failed to start vhost " + location + ": there is no such virtual host");
         }
-        call.print("Vhost '" + call.vhost() + "' is already running on node '" + call.node() + "'");
+        invocation.print("Vhost '" + invocation.vhost() + "' is already running on node '" + invocation.node() + "'");
     }
 }

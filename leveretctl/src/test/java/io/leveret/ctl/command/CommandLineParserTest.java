@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CommandLineParserTest {
     private static CommandLineParser.ParsedCommandLine parse(String line) {
         String[] words = line.split(" ");
-        return CommandLineParser.parse(Verbs.find(CommandLineParser.verb(words)), words);
+        return CommandLineParser.parse(Verbs.find(CommandLineParser.findVerbName(words)), words);
     }
 
     @ParameterizedTest
@@ -31,7 +31,7 @@ class CommandLineParserTest {
 
     @Test
     void twoDashesEndTheOptions() {
-        assertThat(parse("add_user me -- -pass").words()).containsExactly("me", "-pass");
+        assertThat(parse("add_user me -- -pass").positionals()).containsExactly("me", "-pass");
     }
 
     @ParameterizedTest

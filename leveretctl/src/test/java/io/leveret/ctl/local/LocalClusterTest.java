@@ -16,10 +16,10 @@ class LocalClusterTest {
                 Node: rabbit1@localhost, state: running, role: data, raft: leader
                 """;
 
-        assertThat(LocalCluster.membersIn(survivor)).isEqualTo(1);
-        assertThat(LocalCluster.membersIn(survivor + "Node: rabbit2@localhost, state: unreachable, role: data\n"))
+        assertThat(LocalCluster.countMembers(survivor)).isEqualTo(1);
+        assertThat(LocalCluster.countMembers(survivor + "Node: rabbit2@localhost, state: unreachable, role: data\n"))
                 .isEqualTo(2);
-        assertThat(LocalCluster.membersIn("Error: unable to perform an operation"))
+        assertThat(LocalCluster.countMembers("Error: unable to perform an operation"))
                 .isZero();
     }
 }

@@ -37,7 +37,7 @@ class LocalCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"kill", "stop"})
     void endingAStoppedProcessSucceedsAndAnUnknownOneFails(String verb) throws IOException {
-        new ClusterDirectory(data).create(3);
+        new ClusterDirectory(data).writeNodeCount(3);
 
         assertThat(run(verb + " rabbit2@localhost")).startsWith("0 rabbit2 is not running");
         assertThat(run(verb + " admin")).startsWith("0 admin is not running");
@@ -49,13 +49,13 @@ class LocalCommandTest {
     @Test
     void downSucceedsWhenNothingRuns() throws IOException {
         assertThat(run("down")).startsWith("0 leveret: there is no cluster");
-        new ClusterDirectory(data).create(1);
+        new ClusterDirectory(data).writeNodeCount(1);
         assertThat(run("down")).isEqualTo("0 ");
     }
 
     @Test
     void anotherProgramWithTheIdOfAFormerNodeIsLeftAlone() throws IOException {
-        new ClusterDirectory(data).create(1);
+        new ClusterDirectory(data).writeNodeCount(1);
         Process other = new ProcessBuilder("cat").start();
         try {
             Files.writeString(Files.createDirectory(data.resolve("rabbit1")).resolve("node.pid"), other.pid() + "\n");
@@ -83,7 +83,7 @@ class LocalCommandTest {
         SavedEnvironment.of(first, data).store(file);
 
         assertThat(SavedEnvironment.of(Map.of("LEVERET_HEARTBEAT", "9"), Path.of("/"))
-                        .over(file))
+                        .mergeWithSaved(file))
                 .isEqualTo(new SavedEnvironment(
                         Map.of("LEVERET_HEARTBEAT", "9", "RABBITMQ_DEFAULT_PASS", " zwölf\n=#\\"), data));
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DefinitionVerbsTest extends CtlTest {
 
     @Test
-    void jsonWithSingleBackslashesIsAccepted(@TempDir Path folder) throws IOException {
+    void jsonWithSingleBackslashesIsAccepted(@TempDir Path directory) throws IOException {
         String policy = "PUT /policies/%2F/p {\"pattern\":\"^ha\\\\.\",\"definition\":{\"ha-mode\":\"all\"},"
                 + "\"priority\":0,\"apply-to\":\"all\"}";
         answers.put(policy.substring(0, policy.indexOf(" {")), "201");
@@ -32,7 +32,7 @@ class DefinitionVerbsTest extends CtlTest {
         answers.put(
                 definitions.substring(0, definitions.indexOf(" {")),
                 "200 {\"imported\":true,\"counts\":{},\"objects\":[],\"omitted\":0}");
-        Path file = Files.writeString(folder.resolve("a.json"), "\uFEFF{\"queues\": [{\"name\": \"a\\-b\"},]}");
+        Path file = Files.writeString(directory.resolve("a.json"), "\uFEFF{\"queues\": [{\"name\": \"a\\-b\"},]}");
         assertThat(run("import_definitions", file.toString()).status()).isZero();
         assertThat(requests).contains(policy, parameter, definitions);
         Files.writeString(file, "{\n  \"queues\": [}");

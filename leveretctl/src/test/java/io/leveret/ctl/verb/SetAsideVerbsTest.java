@@ -61,7 +61,7 @@ class SetAsideVerbsTest extends CtlTest {
     }
 
     @Test
-    void aQueueThatWaitsInVainFailsTheCommandButNotTheOthers() {
+    void aQueueThatWaitsUnsuccessfullyFailsTheCommandButNotTheOthers() {
         answers.put(RESTORE_ORDERS, "503 {\"reason\":\"publishers are blocked\"}");
         answers.put(RESTORE_UNKNOWN, "200 {\"done\":true}");
 

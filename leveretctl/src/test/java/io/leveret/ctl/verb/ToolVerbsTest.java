@@ -104,15 +104,15 @@ class ToolVerbsTest extends CtlTest {
     }
 
     @Test
-    void stompGoesIntoThePluginsFileAndNeedsARestart(@TempDir Path folder) {
+    void stompGoesIntoThePluginsFileAndNeedsARestart(@TempDir Path directory) {
         Map<String, String> settings = Map.of(
                 "LEVERET_SECRET",
                 Cookie.secret("clover"),
                 "LEVERET_CONFIG_DIR",
-                folder.toString(),
+                directory.toString(),
                 "LEVERET_NODE_NAME",
                 NODE);
-        Path file = folder.resolve("enabled_plugins");
+        Path file = directory.resolve("enabled_plugins");
         assertThat(run(settings, "list", "-q", "-E", "stomp").out()).isEmpty();
 
         Run enabled = run(settings, "enable", "rabbitmq_web_stomp");
@@ -133,11 +133,13 @@ class ToolVerbsTest extends CtlTest {
     }
 
     @Test
-    void disableFailsIfAVariableStillEnablesThePlugin(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("enabled_plugins"), "[rabbitmq_stomp].");
+    void disableFailsIfAVariableStillEnablesThePlugin(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("enabled_plugins"), "[rabbitmq_stomp].");
 
         Run run = run(
-                Map.of("LEVERET_CONFIG_DIR", folder.toString(), "LEVERET_STOMP", "true"), "disable", "rabbitmq_stomp");
+                Map.of("LEVERET_CONFIG_DIR", directory.toString(), "LEVERET_STOMP", "true"),
+                "disable",
+                "rabbitmq_stomp");
 
         assertThat(run.status()).isEqualTo(69);
         assertThat(run.err()).contains("is still enabled by LEVERET_STOMP");
@@ -227,8 +229,8 @@ class ToolVerbsTest extends CtlTest {
     }
 
     @Test
-    void onlyTheProcessOfANodeIsStopped(@TempDir Path folder) throws Exception {
-        Path file = folder.resolve("pid");
+    void onlyTheProcessOfANodeIsStopped(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("pid");
         Files.writeString(file, Long.toString(ProcessHandle.current().pid()));
         answers.put("GET /node/process", "200 {\"state\":\"running\"}");
         assertThat(run("wait", file.toString()).out()).contains("are running on node '" + NODE + "'");

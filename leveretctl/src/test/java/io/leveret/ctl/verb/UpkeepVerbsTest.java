@@ -22,7 +22,7 @@ class UpkeepVerbsTest extends CtlTest {
     private static final String PAGE = "{\"messages\":[{\"key\":\"k\"}]}";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void cluster() {
@@ -44,16 +44,16 @@ class UpkeepVerbsTest extends CtlTest {
 
     /** Makes a backup, and returns the path at which a restore notes its progress. */
     private String backup() throws IOException {
-        assertThat(run("backup", folder.toString()).out()).contains("1 messages in 1 queues");
+        assertThat(run("backup", directory.toString()).out()).contains("1 messages in 1 queues");
         String mark = "/global-parameters/leveret-restore-"
-                + new BackupDirectory(folder).verify().id();
+                + new BackupDirectory(directory).verify().id();
         answers.put("PUT " + mark, "204");
         requests.clear();
         return mark;
     }
 
     private Run restore() {
-        return run("restore", folder.toString());
+        return run("restore", directory.toString());
     }
 
     @Test
@@ -71,7 +71,7 @@ class UpkeepVerbsTest extends CtlTest {
     @Test
     void aQueueThatDoesNotCountItsMessagesIsNotCalledRestored() throws IOException {
         backup();
-        Run run = run("restore", folder.toString(), "--formatter", "json");
+        Run run = run("restore", directory.toString(), "--formatter", "json");
         assertThat(run.status()).isNotZero();
         assertThat(run.out()).contains("\"name\":\"q\",\"saved\":1,\"restored\":0");
         assertThat(run.err()).contains("Restored only 0 of 1 messages of queue 'q'");
@@ -99,13 +99,13 @@ class UpkeepVerbsTest extends CtlTest {
         answers.put(
                 READ, "200 {\"messages\":[{\"body\":[\"YQ==\"],\"part\":{\"offset\":0,\"size\":2}}],\"next\":null}");
         answers.put("POST /backup/%2F/q/read?offset=1", "400 {\"reason\":\"its leader changed\"}");
-        assertThat(run("backup", folder.toString()).err()).contains("its leader changed");
+        assertThat(run("backup", directory.toString()).err()).contains("its leader changed");
     }
 
     @Test
-    void aDamagedBackupIsRefusedBeforeAnyChange() throws IOException {
+    void aCorruptBackupIsRefusedBeforeAnyChange() throws IOException {
         backup();
-        Files.writeString(folder.resolve("queue-1.jsonl"), "[]\n");
+        Files.writeString(directory.resolve("queue-1.jsonl"), "[]\n");
         assertThat(restore().err()).contains("queue-1.jsonl does not match its checksum");
         assertThat(requests).isEmpty();
     }
@@ -113,22 +113,22 @@ class UpkeepVerbsTest extends CtlTest {
     @Test
     void aBackupThatFailedIsNeitherRestoredNorOverwritten() {
         answers.put(READ, "400 {\"reason\":\"its leader changed\"}");
-        assertThat(run("backup", folder.toString()).err()).contains("queue 'q' in vhost '/': its leader changed");
+        assertThat(run("backup", directory.toString()).err()).contains("queue 'q' in vhost '/': its leader changed");
         assertThat(restore().err()).contains("it was not finished");
-        assertThat(run("backup", folder.toString()).err()).contains("is not empty: it has an unfinished backup");
+        assertThat(run("backup", directory.toString()).err()).contains("is not empty: it has an unfinished backup");
     }
 
     @Test
     void onlyTheOwnerMayReadABackup() throws IOException {
         backup();
-        assertThat(Files.getPosixFilePermissions(folder.resolve(BackupDirectory.DEFINITIONS)))
+        assertThat(Files.getPosixFilePermissions(directory.resolve(BackupDirectory.DEFINITIONS)))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     /** Like Windows, a zip file has no POSIX permissions, and cannot open a folder. */
     @Test
     void aBackupNeedsNoPosix() throws IOException {
-        try (FileSystem zip = FileSystems.newFileSystem(folder.resolve("a.zip"), Map.of("create", "true"))) {
+        try (FileSystem zip = FileSystems.newFileSystem(directory.resolve("a.zip"), Map.of("create", "true"))) {
             BackupDirectory backup = new BackupDirectory(zip.getPath("monday"));
             backup.create();
             backup.write(BackupDirectory.DEFINITIONS, List.of(Map.of()).iterator());
@@ -140,7 +140,8 @@ class UpkeepVerbsTest extends CtlTest {
 
     @Test
     void aPatternChoosesTheQueues() {
-        assertThat(run("backup", folder.toString(), "--queue-pattern", "^other").out())
+        assertThat(run("backup", directory.toString(), "--queue-pattern", "^other")
+                        .out())
                 .contains("0 messages");
     }
 
@@ -164,10 +165,10 @@ class UpkeepVerbsTest extends CtlTest {
                 answers.put(READ, "410");
             }
         };
-        assertThat(run("backup", folder.toString()).out())
+        assertThat(run("backup", directory.toString()).out())
                 .contains("Left out the messages of queue 'q'", "is complete");
-        assertThat(new BackupDirectory(folder).verify().queues()).isEmpty();
-        assertThat(folder.resolve("queue-1.jsonl")).doesNotExist();
+        assertThat(new BackupDirectory(directory).verify().queues()).isEmpty();
+        assertThat(directory.resolve("queue-1.jsonl")).doesNotExist();
     }
 
     @Test

@@ -16,7 +16,7 @@ class VerbsTest extends CtlTest {
         assertThat(Verbs.ALL).extracting(Verb::name).doesNotHaveDuplicates();
         for (Verb verb : Verbs.ALL) {
             String help = Help.of(verb, "rabbitmqctl").replaceAll("\\s", "");
-            for (Option option : CommandLineParser.options(verb)) {
+            for (Option option : CommandLineParser.listedOptions(verb)) {
                 assertThat(help)
                         .as(verb.name())
                         .contains(option.spellings())

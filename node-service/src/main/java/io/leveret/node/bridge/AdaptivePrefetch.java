@@ -6,32 +6,33 @@ package io.leveret.node.bridge;
  */
 final class AdaptivePrefetch {
     /** Before any size is known. */
-    static final int FIRST = 10;
+    static final int INITIAL_PREFETCH = 10;
 
     /** Most of thousands of bridges are idle, so the busy ones get more than their part. */
-    private static final long BYTES_MIN = 1 << 20;
+    private static final long MIN_BUDGET_BYTES = 1 << 20;
     /** A change takes a new consumer, so small ones are not worth it. */
-    private static final int WORTH = 2;
+    private static final int MIN_CHANGE_FACTOR = 2;
 
-    private final int most;
-    private volatile long average;
+    private final int maxPrefetch;
+    private volatile long estimatedBytes;
 
-    /** @param most what the bridge asks for, at least 1 */
-    AdaptivePrefetch(int most) {
-        this.most = most;
+    /** @param maxPrefetch what the bridge asks for, at least 1 */
+    AdaptivePrefetch(int maxPrefetch) {
+        this.maxPrefetch = maxPrefetch;
     }
 
     /** A message has come. */
-    void seen(int bytes) {
-        long last = average;
+    void recordSize(int bytes) {
+        long previous = estimatedBytes;
         // A large message counts at once, small ones after a while.
-        average = Math.max(bytes, last - last / 32);
+        estimatedBytes = Math.max(bytes, previous - previous / 32);
     }
 
     /** The prefetch with which the messages so far take these bytes; the current one unless that is far from it. */
-    int fitting(int current, long bytes) {
-        long fitting = Math.max(1, Math.min(most, Math.max(BYTES_MIN, bytes) / Math.max(1, average)));
-        boolean isWorth = fitting >= (long) WORTH * current || fitting * WORTH <= current;
-        return isWorth ? (int) fitting : current;
+    int computePrefetch(int current, long budgetBytes) {
+        long ideal = Math.max(
+                1, Math.min(maxPrefetch, Math.max(MIN_BUDGET_BYTES, budgetBytes) / Math.max(1, estimatedBytes)));
+        boolean isSignificant = ideal >= (long) MIN_CHANGE_FACTOR * current || ideal * MIN_CHANGE_FACTOR <= current;
+        return isSignificant ? (int) ideal : current;
     }
 }

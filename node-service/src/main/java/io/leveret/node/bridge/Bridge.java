@@ -32,39 +32,39 @@ import org.slf4j.event.Level;
  */
 final class Bridge implements BridgeRun.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
-    private static final long PAUSE_SECONDS_MAX = 60;
-    /** Set by {@link #goOn}. */
+    private static final long MAX_RECONNECT_DELAY_SECONDS = 60;
+    /** Set by {@link #updatePlan}. */
     private volatile BridgePlan plan;
 
-    private final BridgeContext ends;
+    private final BridgeContext context;
     private final NodeClock clock;
     private final SerialExecutor timers;
-    private final Runnable whenDone;
+    private final Runnable onCompleted;
     private final BlockingThread thread;
     private final BridgeProgress progress;
-    private final Set<String> warnings = new HashSet<>();
+    private final Set<String> loggedWarnings = new HashSet<>();
     /** Written by the thread of this bridge. */
     private volatile @Nullable BridgeRun run;
 
-    private @Nullable Cancellable retry;
+    private @Nullable Cancellable reconnectTimer;
     private boolean isStopped;
-    private int failures;
+    private int consecutiveFailures;
     private @Nullable String lastReason;
 
-    private final Runnable whenConsumersLeave = this::reviewDemand;
+    private final Runnable consumersGoneCallback = this::recheckDemand;
 
     /**
      * @param timers runs the timer of the next attempt
-     * @param whenDone runs when a limited number of messages was moved: the bridge is of no more use
+     * @param onCompleted runs when a limited number of messages was moved: the bridge is of no more use
      */
-    Bridge(BridgePlan plan, BridgeContext ends, NodeClock clock, SerialExecutor timers, Runnable whenDone) {
+    Bridge(BridgePlan plan, BridgeContext context, NodeClock clock, SerialExecutor timers, Runnable onCompleted) {
         this.plan = plan;
-        this.ends = ends;
+        this.context = context;
         this.clock = clock;
         this.timers = timers;
-        this.whenDone = whenDone;
+        this.onCompleted = onCompleted;
         this.progress = new BridgeProgress(clock);
-        this.thread = new BlockingThread("bridge", this::broken);
+        this.thread = new BlockingThread("bridge", this::handleUnexpectedFailure);
     }
 
     @Override
@@ -73,8 +73,8 @@ final class Bridge implements BridgeRun.Owner {
     }
 
     @Override
-    public Runnable whenConsumersLeave() {
-        return whenConsumersLeave;
+    public Runnable consumersGoneCallback() {
+        return consumersGoneCallback;
     }
 
     /** Any thread. */
@@ -86,14 +86,14 @@ final class Bridge implements BridgeRun.Owner {
         thread.execute(this::open);
     }
 
-    /** The definitions of this cluster have changed. Any thread. @param next continues the plan so far */
-    void goOn(BridgePlan next) {
-        plan = next;
-        if (plan.from().place() instanceof SourceSpec.FederatedExchange) {
+    /** The definitions of this cluster have changed. Any thread. @param newPlan continues the plan so far */
+    void updatePlan(BridgePlan newPlan) {
+        plan = newPlan;
+        if (plan.source().spec() instanceof SourceSpec.FederatedExchange) {
             thread.execute(() -> {
                 BridgeRun current = run;
                 if (current != null) {
-                    current.refresh();
+                    current.refreshBindings();
                 }
             });
         }
@@ -102,43 +102,43 @@ final class Bridge implements BridgeRun.Owner {
     /**
      * Closes both ends. Any thread.
      *
-     * @param isForGood nobody wants the bridge any more, so nothing of it is left at its source
-     * @param then runs when nothing moves any more
+     * @param isPermanent nobody wants the bridge any more, so nothing of it is left at its source
+     * @param onStopped runs when nothing moves any more
      */
-    void stop(boolean isForGood, Runnable then) {
+    void stop(boolean isPermanent, Runnable onStopped) {
         thread.execute(() -> {
             isStopped = true;
-            if (retry != null) {
-                retry.cancel();
+            if (reconnectTimer != null) {
+                reconnectTimer.cancel();
             }
             try {
                 closeRun();
-                if (isForGood
-                        && plan.from().place() instanceof SourceSpec.FederatedExchange copy
-                        && copy.isDeletedAtEnd()) {
-                    deleteCopy(copy);
+                if (isPermanent
+                        && plan.source().spec() instanceof SourceSpec.FederatedExchange federated
+                        && federated.isDeletedWithBridge()) {
+                    deleteUpstreamQueue(federated);
                 }
             } finally {
-                then.run();
+                onStopped.run();
             }
         });
         thread.close();
     }
 
-    private void deleteCopy(SourceSpec.FederatedExchange copy) {
+    private void deleteUpstreamQueue(SourceSpec.FederatedExchange federated) {
         String reason = "";
-        for (BrokerAddress each : plan.from().addresses()) {
+        for (BrokerAddress address : plan.source().addresses()) {
             try {
-                ends.deleteCopy(plan, copy, each);
+                context.deleteUpstreamQueue(plan, federated, address);
                 return;
             } catch (BridgeException e) {
-                reason = each + ": " + e.getMessage();
+                reason = address + ": " + e.getMessage();
             }
         }
         LOG.warn(
                 "{} has stopped, but could not delete its queue '{}' on the remote broker: delete it there ({})",
-                plan.shown(),
-                copy.queue(),
+                plan.displayName(),
+                federated.queue(),
                 reason);
     }
 
@@ -146,82 +146,87 @@ final class Bridge implements BridgeRun.Owner {
         if (isStopped) {
             return;
         }
-        progress.starting();
-        BridgeRun next = new BridgeRun(this, ends, clock, timers, thread, progress);
-        run = next;
+        progress.markStarting();
+        BridgeRun newRun = new BridgeRun(this, context, clock, timers, thread, progress);
+        run = newRun;
         try {
-            next.open();
+            newRun.open();
             lastReason = null;
-            next.checkComplete();
+            newRun.checkComplete();
         } catch (BridgeException e) {
-            failed(next, String.valueOf(e.getMessage()));
-            progress.idle(e.isHarmless());
+            onRunFailed(newRun, String.valueOf(e.getMessage()));
+            progress.setIdle(e.isHarmless());
         }
     }
 
-    private void reviewDemand() {
+    private void recheckDemand() {
         BridgeRun current = run;
         if (current != null) {
-            current.reviewDemand();
+            current.recheckDemand();
         }
     }
 
     private void closeRun() {
-        BridgeRun last = run;
+        BridgeRun lastRun = run;
         run = null;
-        if (last != null) {
-            last.close();
+        if (lastRun != null) {
+            lastRun.close();
         }
     }
 
     /** A task of this bridge has thrown on another thread. Any thread. */
-    void threw(Throwable cause) {
-        thread.execute(() -> broken(cause));
+    void onUncaughtException(Throwable cause) {
+        thread.execute(() -> handleUnexpectedFailure(cause));
     }
 
-    private void broken(Throwable cause) {
-        LOG.error("{} failed unexpectedly", plan.shown(), cause);
+    private void handleUnexpectedFailure(Throwable cause) {
+        LOG.error("{} failed unexpectedly", plan.displayName(), cause);
         BridgeRun current = run;
         if (current != null) {
-            failed(current, FaultIsolation.reason(cause));
+            onRunFailed(current, FaultIsolation.describe(cause));
         }
     }
 
     @Override
-    public void warnOnce(String fault) {
-        if (warnings.add(fault)) {
-            LOG.warn("{}: {}", plan.shown(), fault);
+    public void warnOnce(String warning) {
+        if (loggedWarnings.add(warning)) {
+            LOG.warn("{}: {}", plan.displayName(), warning);
         }
     }
 
     @Override
-    public void completed() {
+    public void onRunCompleted() {
         closeRun();
         isStopped = true;
-        whenDone.run();
+        onCompleted.run();
     }
 
     @Override
-    public void failed(BridgeRun failed, String reason) {
-        if (failed != run || isStopped) {
+    public void onRunFailed(BridgeRun failedRun, String reason) {
+        if (failedRun != run || isStopped) {
             return;
         }
-        failures = failed.hasMoved() ? 1 : failures + 1;
-        boolean isKnown = reason.equals(lastReason);
+        consecutiveFailures = failedRun.hasTransferred() ? 1 : consecutiveFailures + 1;
+        boolean isRepeated = reason.equals(lastReason);
         lastReason = reason;
         closeRun();
-        progress.terminated(reason);
-        int first = plan.reconnectSeconds();
-        if (first == 0) {
+        progress.markTerminated(reason);
+        int initialDelaySeconds = plan.reconnectSeconds();
+        if (initialDelaySeconds == 0) {
             LOG.warn(
                     "{} has stopped, and will not reconnect because its reconnect delay is 0: {}",
-                    plan.shown(),
+                    plan.displayName(),
                     reason);
             return;
         }
-        long seconds = Math.max(first, Math.min(PAUSE_SECONDS_MAX, (long) first << Math.min(failures - 1, 6)));
+        long delaySeconds = Math.max(
+                initialDelaySeconds,
+                Math.min(
+                        MAX_RECONNECT_DELAY_SECONDS,
+                        (long) initialDelaySeconds << Math.min(consecutiveFailures - 1, 6)));
         // A reason that lasts is logged once, because thousands of bridges may try again every minute.
-        LOG.atLevel(isKnown ? Level.DEBUG : Level.WARN).log("{} reconnects in {} s: {}", plan.shown(), seconds, reason);
-        retry = timers.schedule(() -> thread.execute(this::open), TimeUnit.SECONDS.toNanos(seconds));
+        LOG.atLevel(isRepeated ? Level.DEBUG : Level.WARN)
+                .log("{} reconnects in {} s: {}", plan.displayName(), delaySeconds, reason);
+        reconnectTimer = timers.schedule(() -> thread.execute(this::open), TimeUnit.SECONDS.toNanos(delaySeconds));
     }
 }

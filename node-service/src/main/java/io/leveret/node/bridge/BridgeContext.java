@@ -9,20 +9,21 @@ import org.jspecify.annotations.Nullable;
 
 /** What a bridge needs of its node: the ends for each run, and facts about this cluster. */
 interface BridgeContext {
-    Source source(BridgePlan plan, BrokerAddress address);
+    Source createSource(BridgePlan plan, BrokerAddress address);
 
-    Target target(BridgePlan plan, BrokerAddress address);
+    Target createTarget(BridgePlan plan, BrokerAddress address);
 
     /** Deletes what a copy has left at its source. */
-    void deleteCopy(BridgePlan plan, SourceSpec.FederatedExchange copy, BrokerAddress address) throws BridgeException;
+    void deleteUpstreamQueue(BridgePlan plan, SourceSpec.FederatedExchange federated, BrokerAddress address)
+            throws BridgeException;
 
     /** Brings the definitions of the source here, if the plan wants it. @return why that failed; null when it did not */
     @Nullable
-    String followDefinitions(BridgePlan plan);
+    String importDefinitions(BridgePlan plan);
 
     /** Why the rights of its author do not let the bridge run now; null if they do. */
     @Nullable
-    String refusal(BridgePlan plan);
+    String refusalReason(BridgePlan plan);
 
     /** The addresses in random order. */
     List<BrokerAddress> shuffled(List<BrokerAddress> addresses);
@@ -30,5 +31,5 @@ interface BridgeContext {
     String clusterName();
 
     /** Counts messages for the whole node. */
-    void moved(int count);
+    void recordTransferred(int count);
 }

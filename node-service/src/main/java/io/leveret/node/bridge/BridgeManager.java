@@ -48,337 +48,367 @@ import org.slf4j.LoggerFactory;
  */
 public final class BridgeManager implements MetadataListener, MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeManager.class);
-    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Many changes come together. */
-    private static final long COLLECT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long COALESCE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** So many bridges start at a time, because each needs a thread to open its connections. */
-    private static final int STARTS_MAX = 20;
+    private static final int MAX_STARTS_PER_PASS = 20;
 
     private static final String DEFAULT_CLUSTER_NAME = "leveret";
 
     /**
      * What bridges need of their node.
      *
-     * @param messageBytesMax a larger message stays at the other broker
+     * @param maxMessageBytes a larger message stays at the other broker
      * @param memory for the messages that bridges hold
-     * @param data the data directory
+     * @param dataDirectory the data directory
      * @param executor an event loop
      */
     public record Dependencies(
             MetadataStore store,
             VirtualHosts vhosts,
             Permissions permissions,
-            int messageBytesMax,
+            int maxMessageBytes,
             MessagePool memory,
-            Path data,
+            Path dataDirectory,
             SerialExecutor executor,
             NodeClock clock,
             Randomness randomness) {}
 
-    private final Dependencies node;
+    private final Dependencies dependencies;
     private final List<Planner> planners;
     private final LocalBroker broker;
     private final SerialExecutor executor;
     private final RemoteConnections connections;
     private final Spool spool;
-    private final PeriodicTaskRunner migrationRounds;
+    private final PeriodicTaskRunner migrationSync;
     private final Map<String, Bridge> running = new ConcurrentHashMap<>();
     /** Those of {@link #running} that are ending. */
     private final Set<String> stopping = new HashSet<>();
     /** Proposals without an answer. */
-    private final Set<String> asked = new HashSet<>();
+    private final Set<String> pendingProposals = new HashSet<>();
 
-    private final PlanningFailureLogger failures = new PlanningFailureLogger();
-    private final AtomicBoolean isQueued = new AtomicBoolean();
-    private final AtomicBoolean isDue = new AtomicBoolean();
-    private volatile RemoteDefinitionsImporter followed = (api, vhost) -> "this node cannot import definitions";
+    private final PlanningFailureLogger failureLog = new PlanningFailureLogger();
+    private final AtomicBoolean isReconcileQueued = new AtomicBoolean();
+    private final AtomicBoolean isReconcileScheduled = new AtomicBoolean();
+    private volatile RemoteDefinitionsImporter definitionsImporter =
+            (api, vhost) -> "this node cannot import definitions";
     private boolean isServing;
-    private volatile boolean areAnyPlanned;
-    private final LongAdder moved = new LongAdder();
-    private volatile List<BridgePlan.Kind> unplanned = List.of();
+    private volatile boolean hasPlannedBridges;
+    private final LongAdder transferred = new LongAdder();
+    private volatile List<BridgePlan.Kind> unplannedKinds = List.of();
     /** Ends the suspension of a migration's bridges; null while there is none. */
-    private @Nullable Cancellable suspension;
+    private @Nullable Cancellable resumeTimer;
 
-    private @Nullable SortedMap<String, TaskOwner> seenTasks;
+    private @Nullable SortedMap<String, TaskOwner> lastTasks;
 
-    public BridgeManager(Dependencies node, List<Planner> planners) {
-        this.node = node;
+    public BridgeManager(Dependencies dependencies, List<Planner> planners) {
+        this.dependencies = dependencies;
         this.planners = List.copyOf(planners);
-        this.executor = node.executor();
-        this.connections = new RemoteConnections(node.messageBytesMax(), node.clock());
-        this.spool = new Spool(node.data());
-        this.migrationRounds = new PeriodicTaskRunner(executor, node.clock());
+        this.executor = dependencies.executor();
+        this.connections = new RemoteConnections(dependencies.maxMessageBytes(), dependencies.clock());
+        this.spool = new Spool(dependencies.dataDirectory());
+        this.migrationSync = new PeriodicTaskRunner(executor, dependencies.clock());
         this.broker = new LocalBroker(
-                node.vhosts(),
-                node.permissions(),
+                dependencies.vhosts(),
+                dependencies.permissions(),
                 this::clusterName,
-                node.store().localNode() + "/" + node.store().boot(),
+                dependencies.store().localNode() + "/" + dependencies.store().boot(),
                 executor);
     }
 
     /**
      * A bridge that this node runs.
      *
-     * @param held messages that its source has delivered, and still has
+     * @param unackedCount messages that its source has delivered, and still has
      * @param atMillis the time of the progress, since 1970
      */
     public record RunningBridge(
-            String task, BridgePlan plan, BridgeProgress.Snapshot progress, int held, long atMillis) {}
+            String task, BridgePlan plan, BridgeProgress.Snapshot progress, int unackedCount, long atMillis) {}
 
     public RemoteConnections connections() {
         return connections;
     }
 
     /** Runs while this node serves clients and a migration is under way. */
-    public PeriodicTaskRunner migrationRounds() {
-        return migrationRounds;
+    public PeriodicTaskRunner migrationSync() {
+        return migrationSync;
     }
 
     /** The kind of each definition of the cluster that cannot be made into a bridge. */
-    public List<BridgePlan.Kind> unplanned() {
-        return unplanned;
+    public List<BridgePlan.Kind> unplannedKinds() {
+        return unplannedKinds;
     }
 
     /** The messages that this node has moved, also with bridges that have ended. */
-    public long moved() {
-        return moved.sum();
+    public long transferredCount() {
+        return transferred.sum();
     }
 
     /** Whether any node should run a bridge. */
-    public boolean areAnyPlanned() {
-        return areAnyPlanned;
+    public boolean hasPlannedBridges() {
+        return hasPlannedBridges;
     }
 
     /** The bridges that this node runs, for each kind. */
     public List<BridgeSummary> summaries() {
-        List<RunningBridge> all = here();
+        List<RunningBridge> localBridges = localBridges();
         return Stream.of(BridgePlan.Kind.values())
-                .map(kind -> all.stream()
-                        .filter(each -> each.plan().label().kind() == kind)
-                        .map(each -> new BridgeSummary(
-                                kind.word(),
+                .map(kind -> localBridges.stream()
+                        .filter(bridge -> bridge.plan().label().kind() == kind)
+                        .map(bridge -> new BridgeSummary(
+                                kind.lowerCaseName(),
                                 1,
-                                each.progress().isDown() ? 1 : 0,
-                                each.progress().isBlocked() ? 1 : 0))
-                        .reduce(new BridgeSummary(kind.word(), 0, 0, 0), BridgeSummary::plus))
+                                bridge.progress().isDown() ? 1 : 0,
+                                bridge.progress().isBlocked() ? 1 : 0))
+                        .reduce(new BridgeSummary(kind.lowerCaseName(), 0, 0, 0), BridgeSummary::plus))
                 .toList();
     }
 
     /** Only a migration takes from existing queues. An auto-delete queue would be deleted with the bridge's consumer. */
     public static boolean isSuspendable(BridgePlan plan) {
-        return plan.from().place() instanceof SourceSpec.ExistingQueue queue && !queue.isAutoDelete();
+        return plan.source().spec() instanceof SourceSpec.ExistingQueue queue && !queue.isAutoDelete();
     }
 
     /** Closes the bridges of a migration on this node for this time, so that their sources requeue what they hold. */
-    public void suspendMigration(Duration time) {
+    public void suspendMigration(Duration duration) {
         executor.execute(() -> {
-            if (suspension != null) {
-                suspension.cancel();
+            if (resumeTimer != null) {
+                resumeTimer.cancel();
             }
-            suspension =
-                    time.isZero() ? null : executor.schedule(() -> suspendMigration(Duration.ZERO), time.toNanos());
-            arrange();
+            resumeTimer = duration.isZero()
+                    ? null
+                    : executor.schedule(() -> suspendMigration(Duration.ZERO), duration.toNanos());
+            reconcile();
         });
     }
 
     /** Sets what brings the definitions of other clusters here. Called before the start. */
-    public void followDefinitions(RemoteDefinitionsImporter by) {
-        followed = by;
+    public void setDefinitionsImporter(RemoteDefinitionsImporter importer) {
+        definitionsImporter = importer;
     }
 
     /** Begins to run bridges. Called when this node serves clients. */
     public void start() {
         spool.clear();
-        node.store().addListener((MetadataListener) this);
-        node.store().addMajorityListener(this);
-        migrationRounds.start(() -> isServing && node.store().image().internal().migration() != null);
-        serve(true);
+        dependencies.store().addListener((MetadataListener) this);
+        dependencies.store().addMajorityListener(this);
+        migrationSync.start(
+                () -> isServing && dependencies.store().image().internal().migration() != null);
+        setServing(true);
     }
 
-    private void serve(boolean isServingNow) {
+    private void setServing(boolean serving) {
         executor.execute(() -> {
-            isServing = isServingNow;
-            arrange();
+            isServing = serving;
+            reconcile();
         });
     }
 
     @Override
-    public void majorityLost() {
-        serve(false);
+    public void onMajorityLost() {
+        setServing(false);
     }
 
     @Override
-    public void majorityBack() {
-        serve(true);
+    public void onMajorityRegained() {
+        setServing(true);
     }
 
     @Override
-    public void changed(ClusterDelta delta, ClusterImage image) {
-        boolean isOfInterest = delta.isReload()
+    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
+        boolean isRelevant = delta.isReload()
                 || delta.definitions().hasParameters()
                 || !delta.definitions().vhostsDeleted().isEmpty()
                 || !delta.nodes().isEmpty()
-                || image.tasks() != seenTasks;
-        seenTasks = image.tasks();
-        if (isOfInterest) {
-            arrangeNext();
-        } else if (planners.stream().anyMatch(each -> each.isConcerned(delta))) {
-            arrangeSoon();
+                || image.tasks() != lastTasks;
+        lastTasks = image.tasks();
+        if (isRelevant) {
+            queueReconcile();
+        } else if (planners.stream().anyMatch(planner -> planner.isAffectedBy(delta))) {
+            scheduleReconcile();
         }
     }
 
     /** An arrangement visits all bridges, so the changes that arrive before it begins share one. */
-    private void arrangeNext() {
-        if (isQueued.compareAndSet(false, true)) {
+    private void queueReconcile() {
+        if (isReconcileQueued.compareAndSet(false, true)) {
             executor.execute(() -> {
-                isQueued.set(false);
-                arrange();
+                isReconcileQueued.set(false);
+                reconcile();
             });
         }
     }
 
-    private void arrangeSoon() {
-        if (isDue.compareAndSet(false, true)) {
+    private void scheduleReconcile() {
+        if (isReconcileScheduled.compareAndSet(false, true)) {
             executor.schedule(
                     () -> {
-                        isDue.set(false);
-                        arrange();
+                        isReconcileScheduled.set(false);
+                        reconcile();
                     },
-                    COLLECT_NANOS);
+                    COALESCE_DELAY_NANOS);
         }
     }
 
     /** Starts and stops bridges as the metadata say. */
-    private void arrange() {
-        BridgeAssignment shares = shares();
-        ClusterImage image = shares.image();
+    private void reconcile() {
+        BridgeAssignment assignment = currentAssignment();
+        ClusterImage image = assignment.image();
         Plans plans = Plans.of(image, planners);
-        failures.note(plans);
-        unplanned =
-                plans.failures().stream().map(each -> each.subject().feature()).toList();
-        Map<String, BridgePlan> wanted = plans.byTask();
-        areAnyPlanned = !wanted.isEmpty() || !image.tasks().isEmpty();
-        for (Map.Entry<String, Bridge> each : running.entrySet()) {
-            BridgePlan plan = each.getValue().plan();
-            BridgePlan next = wanted.get(each.getKey());
-            if (isServing && next != null && next.continues(plan) && isMine(shares, each.getKey(), plan)) {
-                each.getValue().goOn(next);
+        failureLog.logNewFailures(plans);
+        unplannedKinds = plans.failures().stream()
+                .map(failure -> failure.subject().bridgeKind())
+                .toList();
+        Map<String, BridgePlan> desiredPlans = plans.byTask();
+        hasPlannedBridges = !desiredPlans.isEmpty() || !image.tasks().isEmpty();
+        for (Map.Entry<String, Bridge> entry : running.entrySet()) {
+            BridgePlan plan = entry.getValue().plan();
+            BridgePlan newPlan = desiredPlans.get(entry.getKey());
+            if (isServing
+                    && newPlan != null
+                    && newPlan.isCompatibleWith(plan)
+                    && shouldRunLocally(assignment, entry.getKey(), plan)) {
+                entry.getValue().updatePlan(newPlan);
             } else {
-                boolean isForGood = isServing
-                        && (next == null
-                                ? !plans.isUnknown(each.getKey())
-                                : !next.from().place().equals(plan.from().place()));
-                stop(each.getKey(), each.getValue(), isForGood);
+                boolean isPermanent = isServing
+                        && (newPlan == null
+                                ? !plans.mayStillBeNeeded(entry.getKey())
+                                : !newPlan.source().spec().equals(plan.source().spec()));
+                stop(entry.getKey(), entry.getValue(), isPermanent);
             }
         }
         if (isServing) {
-            startMine(shares, wanted);
-            leaveUnwanted(shares, wanted);
-            shares.mineOfUntaken(wanted).forEach(task -> propose(task, shares.take(task, wanted.get(task))));
+            startAssigned(assignment, desiredPlans);
+            releaseUnneededTasks(assignment, desiredPlans);
+            assignment
+                    .tasksToClaim(desiredPlans)
+                    .forEach(task -> propose(task, assignment.claimCommand(task, desiredPlans.get(task))));
         }
     }
 
-    private BridgeAssignment shares() {
+    private BridgeAssignment currentAssignment() {
         return new BridgeAssignment(
-                node.store().cluster(), node.store().localNode(), node.store().boot());
+                dependencies.store().cluster(),
+                dependencies.store().localNode(),
+                dependencies.store().boot());
     }
 
-    private boolean isMine(BridgeAssignment shares, String task, BridgePlan plan) {
-        return (suspension == null || !isSuspendable(plan)) && shares.isMine(task, plan);
+    private boolean shouldRunLocally(BridgeAssignment assignment, String task, BridgePlan plan) {
+        return (resumeTimer == null || !isSuspendable(plan)) && assignment.isOwnedLocally(task, plan);
     }
 
     /** How many bridges still run here, although this node is drained and another can take them. */
-    public long leaving() {
-        BridgeAssignment shares = shares();
+    public long pendingHandoverCount() {
+        BridgeAssignment assignment = currentAssignment();
         return running.entrySet().stream()
-                .filter(each -> shares.isPassedOn(each.getKey(), each.getValue().plan()))
+                .filter(entry ->
+                        assignment.isDelegated(entry.getKey(), entry.getValue().plan()))
                 .count();
     }
 
-    private void startMine(BridgeAssignment shares, Map<String, BridgePlan> wanted) {
-        int starts = 0;
-        for (Map.Entry<String, BridgePlan> each : wanted.entrySet()) {
-            if (running.containsKey(each.getKey()) || !isMine(shares, each.getKey(), each.getValue())) {
+    private void startAssigned(BridgeAssignment assignment, Map<String, BridgePlan> desiredPlans) {
+        int startCount = 0;
+        for (Map.Entry<String, BridgePlan> entry : desiredPlans.entrySet()) {
+            if (running.containsKey(entry.getKey())
+                    || !shouldRunLocally(assignment, entry.getKey(), entry.getValue())) {
                 continue;
             }
-            if (++starts > STARTS_MAX) {
-                arrangeSoon();
+            if (++startCount > MAX_STARTS_PER_PASS) {
+                scheduleReconcile();
                 return;
             }
-            start(each.getKey(), each.getValue());
+            start(entry.getKey(), entry.getValue());
         }
     }
 
-    private void leaveUnwanted(BridgeAssignment shares, Map<String, BridgePlan> wanted) {
-        shares.image().tasks().forEach((task, owner) -> {
-            BridgePlan plan = wanted.get(task);
-            boolean isWantedHere = plan != null && !shares.isPassedOn(task, plan);
-            if (shares.isMine(owner) && !isWantedHere && !running.containsKey(task) && !ReplicaMove.isTask(task)) {
+    private void releaseUnneededTasks(BridgeAssignment assignment, Map<String, BridgePlan> desiredPlans) {
+        assignment.image().tasks().forEach((task, owner) -> {
+            BridgePlan plan = desiredPlans.get(task);
+            boolean isNeededLocally = plan != null && !assignment.isDelegated(task, plan);
+            if (assignment.isOwnedLocally(owner)
+                    && !isNeededLocally
+                    && !running.containsKey(task)
+                    && !ReplicaMove.isMoveTask(task)) {
                 propose(task, new ClusterCommand.LeaveTask(task, owner.node(), owner.boot()));
             }
         });
     }
 
     private void propose(String task, ClusterCommand command) {
-        if (asked.add(task)) {
-            node.store()
+        if (pendingProposals.add(task)) {
+            dependencies
+                    .store()
                     .propose(command)
                     .whenComplete((outcome, failure) -> executor.schedule(
                             () -> {
-                                asked.remove(task);
-                                arrangeNext();
+                                pendingProposals.remove(task);
+                                queueReconcile();
                             },
-                            failure == null && !outcome.isRefused() ? 0 : AGAIN_NANOS));
+                            failure == null && !outcome.isRefused() ? 0 : RETRY_DELAY_NANOS));
         }
     }
 
     private void start(String task, BridgePlan plan) {
-        SerialExecutor own = new IsolatingExecutor(executor, cause -> broken(task, cause));
-        BridgeContext ends = new NodeBridgeContext(
-                broker.on(own), connections, node.memory(), spool, node.store(), followed, node.randomness(), moved);
-        Bridge bridge = new Bridge(plan, ends, node.clock(), own, () -> planners.forEach(each -> each.done(plan)));
+        SerialExecutor bridgeExecutor = new IsolatingExecutor(executor, cause -> onUncaughtException(task, cause));
+        BridgeContext context = new NodeBridgeContext(
+                broker.withExecutor(bridgeExecutor),
+                connections,
+                dependencies.memory(),
+                spool,
+                dependencies.store(),
+                definitionsImporter,
+                dependencies.randomness(),
+                transferred);
+        Bridge bridge = new Bridge(
+                plan,
+                context,
+                dependencies.clock(),
+                bridgeExecutor,
+                () -> planners.forEach(planner -> planner.onCompleted(plan)));
         running.put(task, bridge);
         bridge.start();
     }
 
     /** A task of one bridge has failed on the event loop. */
-    private void broken(String task, Throwable cause) {
+    private void onUncaughtException(String task, Throwable cause) {
         Bridge bridge = running.get(task);
         if (bridge == null) {
             LOG.error("unexpected error while stopping {}", task, cause);
         } else {
-            bridge.threw(cause);
+            bridge.onUncaughtException(cause);
         }
     }
 
-    private void stop(String task, Bridge bridge, boolean isForGood) {
+    private void stop(String task, Bridge bridge, boolean isPermanent) {
         if (stopping.add(task)) {
             bridge.stop(
-                    isForGood,
+                    isPermanent,
                     () -> executor.execute(() -> {
                         stopping.remove(task);
                         running.remove(task);
-                        arrangeNext();
+                        queueReconcile();
                     }));
         }
     }
 
     private String clusterName() {
-        return String.valueOf(node.store()
+        return String.valueOf(dependencies
+                .store()
                 .image()
                 .globalParameters()
                 .getOrDefault(DefinitionsImage.CLUSTER_NAME, DEFAULT_CLUSTER_NAME));
     }
 
     /** The bridges that this node runs. */
-    public List<RunningBridge> here() {
+    public List<RunningBridge> localBridges() {
         return running.entrySet().stream()
-                .map(each -> new RunningBridge(
-                        each.getKey(),
-                        each.getValue().plan(),
-                        each.getValue().progress().now(),
-                        each.getValue().progress().held(),
-                        node.clock().currentTimeMillis()))
+                .map(entry -> new RunningBridge(
+                        entry.getKey(),
+                        entry.getValue().plan(),
+                        entry.getValue().progress().currentSnapshot(),
+                        entry.getValue().progress().unackedCount(),
+                        dependencies.clock().currentTimeMillis()))
                 .toList();
     }
 
@@ -397,14 +427,14 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
 
     /** The node that runs the bridge of a task in the metadata; null when none does. */
     public @Nullable NodeName owner(String task) {
-        TaskOwner owner = node.store().cluster().tasks().get(task);
+        TaskOwner owner = dependencies.store().cluster().tasks().get(task);
         return owner == null ? null : owner.node();
     }
 
     /** Stops all bridges of this node. Does not wait for them. */
     @Override
     public void close() {
-        serve(false);
-        migrationRounds.close();
+        setServing(false);
+        migrationSync.close();
     }
 }

@@ -22,27 +22,27 @@ public final class BridgeProgress {
      *
      * @param sinceMillis when this state began, since 1970
      * @param reason why the bridge does not run, or what does not work although it runs; null when all is well
-     * @param from the address in use; null when it does not run
-     * @param moved messages since this node runs the bridge
-     * @param movedAtMillis when the last one was moved; 0: none was
+     * @param source the address in use; null when it does not run
+     * @param transferred messages since this node runs the bridge
+     * @param lastTransferMillis when the last one was moved; 0: none was
      * @param unroutable messages that no queue of the target got
      * @param isIdle there is nothing to move: no consumer waits, or the source queue does not exist
-     * @param left messages that are not moved yet; negative unless the source has copies of publishes
-     * @param upToMillis what was published until this time, since 1970, has been moved; 0: not known
+     * @param remaining messages that are not moved yet; negative unless the source has copies of publishes
+     * @param caughtUpToMillis what was published until this time, since 1970, has been moved; 0: not known
      */
     public record Snapshot(
             State state,
             long sinceMillis,
             @Nullable String reason,
-            @Nullable BrokerAddress from,
-            @Nullable BrokerAddress to,
+            @Nullable BrokerAddress source,
+            @Nullable BrokerAddress target,
             boolean isBlocked,
-            long moved,
-            long movedAtMillis,
+            long transferred,
+            long lastTransferMillis,
             long unroutable,
             boolean isIdle,
-            long left,
-            long upToMillis) {
+            long remaining,
+            long caughtUpToMillis) {
         /** Whether the last attempt has failed, and somebody should look. */
         public boolean isDown() {
             return state != State.RUNNING && reason != null && !isIdle;
@@ -50,136 +50,139 @@ public final class BridgeProgress {
 
         /** When this state began, in UTC, as the API writes times. */
         public String since() {
-            return TIMES.format(Instant.ofEpochMilli(sinceMillis));
+            return TIME_FORMAT.format(Instant.ofEpochMilli(sinceMillis));
         }
 
         /** When the last message was moved, in UTC; null when none was. */
-        public @Nullable String lastMoved() {
-            return movedAtMillis == 0 ? null : TIMES.format(Instant.ofEpochMilli(movedAtMillis));
+        public @Nullable String lastTransferTime() {
+            return lastTransferMillis == 0 ? null : TIME_FORMAT.format(Instant.ofEpochMilli(lastTransferMillis));
         }
     }
 
-    private static final DateTimeFormatter TIMES =
+    private static final DateTimeFormatter TIME_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private final NodeClock clock;
     private State state = State.STARTING;
     private long sinceMillis;
     private @Nullable String reason;
-    private @Nullable BrokerAddress from;
-    private @Nullable BrokerAddress to;
+    private @Nullable BrokerAddress source;
+    private @Nullable BrokerAddress target;
     private boolean isBlocked;
-    private long moved;
-    private long movedAtMillis;
+    private long transferred;
+    private long lastTransferMillis;
     private long unroutable;
     private boolean isIdle;
-    private long left = -1;
-    private long upToMillis;
-    private @Nullable String heldUpBy;
-    private volatile int held;
-    private volatile Snapshot now;
+    private long remaining = -1;
+    private long caughtUpToMillis;
+    private @Nullable String stallReason;
+    private volatile int unackedCount;
+    private volatile Snapshot currentSnapshot;
 
     BridgeProgress(NodeClock clock) {
         this.clock = clock;
         this.sinceMillis = clock.currentTimeMillis();
-        this.now = snapshot();
+        this.currentSnapshot = buildSnapshot();
     }
 
-    private Snapshot snapshot() {
+    private Snapshot buildSnapshot() {
         return new Snapshot(
                 state,
                 sinceMillis,
-                heldUpBy == null ? reason : heldUpBy,
-                from,
-                to,
-                isBlocked || heldUpBy != null,
-                moved,
-                movedAtMillis,
+                stallReason == null ? reason : stallReason,
+                source,
+                target,
+                isBlocked || stallReason != null,
+                transferred,
+                lastTransferMillis,
                 unroutable,
                 isIdle,
-                left,
-                upToMillis);
+                remaining,
+                caughtUpToMillis);
     }
 
-    Snapshot now() {
-        return now;
+    Snapshot currentSnapshot() {
+        return currentSnapshot;
     }
 
-    void starting() {
+    void markStarting() {
         boolean wasIdle = state == State.TERMINATED && isIdle;
-        enter(State.STARTING, reason, null, null);
-        idle(wasIdle);
+        transitionTo(State.STARTING, reason, null, null);
+        setIdle(wasIdle);
     }
 
-    /** @param fault what does not work although the bridge runs; null: all does */
-    void running(BrokerAddress newFrom, BrokerAddress newTo, @Nullable String fault) {
-        enter(State.RUNNING, fault, newFrom, newTo);
+    /** @param problem what does not work although the bridge runs; null: all does */
+    void markRunning(BrokerAddress newSource, BrokerAddress newTarget, @Nullable String problem) {
+        transitionTo(State.RUNNING, problem, newSource, newTarget);
     }
 
-    void terminated(String why) {
-        enter(State.TERMINATED, why, null, null);
+    void markTerminated(String newReason) {
+        transitionTo(State.TERMINATED, newReason, null, null);
     }
 
-    private void enter(
-            State newState, @Nullable String why, @Nullable BrokerAddress newFrom, @Nullable BrokerAddress newTo) {
+    private void transitionTo(
+            State newState,
+            @Nullable String newReason,
+            @Nullable BrokerAddress newSource,
+            @Nullable BrokerAddress newTarget) {
         state = newState;
         sinceMillis = clock.currentTimeMillis();
-        reason = why;
-        from = newFrom;
-        to = newTo;
+        reason = newReason;
+        source = newSource;
+        target = newTarget;
         isBlocked = false;
-        heldUpBy = null;
-        held = 0;
+        stallReason = null;
+        unackedCount = 0;
         isIdle = false;
-        now = snapshot();
+        currentSnapshot = buildSnapshot();
     }
 
-    /** @param fault as for {@link #running} */
-    void fault(@Nullable String fault) {
-        reason = fault;
-        now = snapshot();
+    /** @param problem as for {@link #markRunning} */
+    void setProblem(@Nullable String problem) {
+        reason = problem;
+        currentSnapshot = buildSnapshot();
     }
 
-    void blocked(boolean isBlockedNow) {
-        isBlocked = isBlockedNow;
-        now = snapshot();
+    void setBlocked(boolean blocked) {
+        isBlocked = blocked;
+        currentSnapshot = buildSnapshot();
     }
 
-    /** @param why no message can move now; null when they can again */
-    void heldUp(@Nullable String why) {
-        heldUpBy = why;
-        now = snapshot();
+    /** @param newReason no message can move now; null when they can again */
+    void setStallReason(@Nullable String newReason) {
+        stallReason = newReason;
+        currentSnapshot = buildSnapshot();
     }
 
     /** @param count messages that the source has delivered, and still has */
-    void held(int count) {
-        held = count;
+    void unackedCount(int count) {
+        unackedCount = count;
     }
 
-    int held() {
-        return held;
+    int unackedCount() {
+        return unackedCount;
     }
 
-    void idle(boolean isIdleNow) {
-        isIdle = isIdleNow;
-        now = snapshot();
+    void setIdle(boolean idle) {
+        isIdle = idle;
+        currentSnapshot = buildSnapshot();
     }
 
-    void moved(int count) {
-        moved += count;
-        movedAtMillis = clock.currentTimeMillis();
-        now = snapshot();
+    void recordTransferred(int count) {
+        transferred += count;
+        lastTransferMillis = clock.currentTimeMillis();
+        currentSnapshot = buildSnapshot();
     }
 
-    void unroutable() {
+    void recordUnroutable() {
         unroutable++;
-        now = snapshot();
+        currentSnapshot = buildSnapshot();
     }
 
-    /** @param newUpToMillis 0: as before */
-    void behind(long newLeft, long newUpToMillis) {
-        left = newLeft;
-        upToMillis = newUpToMillis == 0 ? upToMillis : newUpToMillis;
-        now = snapshot();
+    /** @param newCaughtUpToMillis 0: as before */
+    void updateLag(long newRemaining, long newCaughtUpToMillis) {
+        remaining = newRemaining;
+        caughtUpToMillis = newCaughtUpToMillis == 0 ? caughtUpToMillis : newCaughtUpToMillis;
+        currentSnapshot = buildSnapshot();
     }
 }

@@ -27,22 +27,22 @@ import org.slf4j.LoggerFactory;
 /** Both ends of a bridge, from their opening to the first failure. All state belongs to the bridge's thread. */
 final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Actions {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeRun.class);
-    private static final long RETRY_SECONDS_MAX = 60;
+    private static final long MAX_RETRY_SECONDS = 60;
     /** How often a bridge that works on demand looks for waiting consumers: while there are some, and else. */
-    private static final long DEMAND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long DEMAND_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long IDLE_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long LAG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The pause before a refused message is published again doubles from this, up to a second or a minute. */
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long INITIAL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** A wait for memory is shown when it has lasted this long. */
-    private static final long STARVED_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long STARVATION_THRESHOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Definitions are compared with those of the source every so many seconds, and after a failure less often. */
-    private static final int DEFINITIONS_SECONDS = 10;
+    private static final int IMPORT_INTERVAL_SECONDS = 10;
 
-    private static final int DEFINITIONS_SECONDS_MAX = 60;
+    private static final int IMPORT_RETRY_SECONDS = 60;
 
     /** The bridge, which outlasts its runs. */
     interface Owner {
@@ -50,195 +50,200 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         BridgePlan plan();
 
         /** The same object for all runs, because the target queue keeps it. Any thread. */
-        Runnable whenConsumersLeave();
+        Runnable consumersGoneCallback();
 
         /** Logs a fault of the URIs, unless an earlier run had the same. */
-        void warnOnce(String fault);
+        void warnOnce(String warning);
 
         /** Closes the run, unless that has happened. */
-        void failed(BridgeRun failed, String reason);
+        void onRunFailed(BridgeRun failedRun, String reason);
 
         /** The last of a limited number of messages is confirmed. Closes the run. */
-        void completed();
+        void onRunCompleted();
     }
 
     private interface ConnectAttempt {
-        void with(BrokerAddress address) throws BridgeException;
+        void connect(BrokerAddress address) throws BridgeException;
     }
 
     private final Owner owner;
-    private final BridgeContext ends;
+    private final BridgeContext context;
     private final NodeClock clock;
     private final SerialExecutor timers;
     private final BlockingThread thread;
     private final BridgeProgress progress;
-    private final DemandRule demand;
+    private final DemandRule demandRule;
     private final LagTracker lag = new LagTracker();
     private @Nullable Source source;
     private @Nullable Target target;
-    private @Nullable MessageTransformer stamp;
+    private @Nullable MessageTransformer transformer;
     private volatile @Nullable Transfer transfer;
     private boolean isPaused;
     private volatile boolean isClosed;
-    private @Nullable String heldUpFor;
+    private @Nullable String loggedStallReason;
     /** Shown while nothing worse is wrong. */
-    private @Nullable String notice;
+    private @Nullable String uriWarning;
 
-    private boolean hasMoved;
-    private int refusals;
+    private boolean hasTransferred;
+    private int consecutiveRefusals;
     /** Counts the beginnings and ends of waits for memory. */
-    private long starvations;
+    private long starvationSequence;
 
-    private boolean isShownStarved;
+    private boolean isStarvationReported;
     /** So many messages had come when definitions were read at the source: these have their queues. */
-    private long takenBeforeDefinitions;
+    private long receivedBeforeImport;
 
-    private int secondsToDefinitions = DEFINITIONS_SECONDS;
+    private int secondsUntilImport = IMPORT_INTERVAL_SECONDS;
 
     BridgeRun(
             Owner owner,
-            BridgeContext ends,
+            BridgeContext context,
             NodeClock clock,
             SerialExecutor timers,
             BlockingThread thread,
             BridgeProgress progress) {
         this.owner = owner;
-        this.ends = ends;
+        this.context = context;
         this.clock = clock;
         this.timers = timers;
         this.thread = thread;
         this.progress = progress;
-        this.demand = new DemandRule(owner.plan().from().prefetch());
-        this.isPaused = owner.plan().from().isOnDemand();
+        this.demandRule = new DemandRule(owner.plan().source().prefetch());
+        this.isPaused = owner.plan().source().isOnDemand();
     }
 
     private BridgePlan plan() {
         return owner.plan();
     }
 
-    boolean hasMoved() {
-        return hasMoved;
+    boolean hasTransferred() {
+        return hasTransferred;
     }
 
     /** The bindings that the source should have may have changed. */
-    void refresh() {
+    void refreshBindings() {
         if (transfer != null) {
-            Objects.requireNonNull(source).refresh();
+            Objects.requireNonNull(source).refreshBindings();
         }
     }
 
     /** Any thread. */
-    void reviewDemand() {
+    void recheckDemand() {
         if (transfer != null) {
-            askDemand(false);
+            pollDemand(false);
         }
     }
 
     void open() throws BridgeException {
-        checkRights();
-        String fault = followDefinitions();
-        BrokerAddress to = first(plan().to().addresses(), address -> {
-            target = ends.target(plan(), address);
+        checkPermissions();
+        String importError = importDefinitions();
+        BrokerAddress targetAddress = connectToAny(plan().target().addresses(), address -> {
+            target = context.createTarget(plan(), address);
             target.open(this);
         });
         Source.OpenResult[] opened = new Source.OpenResult[1];
-        BrokerAddress from = first(plan().from().addresses(), address -> {
-            source = ends.source(plan(), address);
+        BrokerAddress sourceAddress = connectToAny(plan().source().addresses(), address -> {
+            source = context.createSource(plan(), address);
             opened[0] = source.open(this, isPaused);
         });
         // Deliveries wait for this thread, so they find the transfer.
-        stamp = plan().stamp(new BridgeEndpoints(ends.clusterName(), from, opened[0].clusterName(), to));
-        long most = plan().from().messagesMax();
-        transfer =
-                new Transfer(plan().ackMode(), most == SourceSettings.QUEUE_LENGTH ? opened[0].messages() : most, this);
+        transformer = plan().transformer(new BridgeEndpoints(
+                context.clusterName(), sourceAddress, opened[0].clusterName(), targetAddress));
+        long messageLimit = plan().source().messageLimit();
+        transfer = new Transfer(
+                plan().ackMode(),
+                messageLimit == SourceSettings.QUEUE_LENGTH ? opened[0].messageCount() : messageLimit,
+                this);
 
-        LOG.info("{} is running, from {} to {}", plan().shown(), from, to);
-        notice = notice(from, to);
-        progress.running(from, to, fault == null ? notice : fault);
+        LOG.info("{} is running, from {} to {}", plan().displayName(), sourceAddress, targetAddress);
+        uriWarning = checkUris(sourceAddress, targetAddress);
+        progress.markRunning(sourceAddress, targetAddress, importError == null ? uriWarning : importError);
         if (isPaused) {
-            progress.idle(true);
-            askDemand(true);
+            progress.setIdle(true);
+            pollDemand(true);
         }
-        if (plan().from().place() instanceof SourceSpec.Queue queue && queue.isOfCopies()) {
+        if (plan().source().spec() instanceof SourceSpec.Queue queue && queue.isStandby()) {
             measureLag();
         }
     }
 
     /** What is wrong with the URIs of a bridge that runs nevertheless. */
-    private @Nullable String notice(BrokerAddress from, BrokerAddress to) {
-        List<String> names = Stream.concat(from.ignoredOptions().stream(), to.ignoredOptions().stream())
+    private @Nullable String checkUris(BrokerAddress sourceAddress, BrokerAddress targetAddress) {
+        List<String> ignoredOptions = Stream.concat(
+                        sourceAddress.ignoredOptions().stream(), targetAddress.ignoredOptions().stream())
                 .distinct()
                 .toList();
-        List<String> faults = new ArrayList<>();
-        if (!names.isEmpty()) {
-            faults.add("the URI has an invalid " + String.join(" and ", names) + ", which is ignored");
+        List<String> warnings = new ArrayList<>();
+        if (!ignoredOptions.isEmpty()) {
+            warnings.add("the URI has an invalid " + String.join(" and ", ignoredOptions) + ", which is ignored");
         }
-        BrokerAddress.unverified(Stream.of(from, to)).ifPresent(faults::add);
-        if (faults.isEmpty()) {
+        BrokerAddress.unverifiedTlsWarning(Stream.of(sourceAddress, targetAddress))
+                .ifPresent(warnings::add);
+        if (warnings.isEmpty()) {
             return null;
         }
-        String fault = String.join("; ", faults);
-        owner.warnOnce(fault);
-        return fault;
+        String warning = String.join("; ", warnings);
+        owner.warnOnce(warning);
+        return warning;
     }
 
-    private void checkRights() throws BridgeException {
-        String refusal = ends.refusal(plan());
+    private void checkPermissions() throws BridgeException {
+        String refusal = context.refusalReason(plan());
         if (refusal != null) {
             throw new BridgeException(refusal);
         }
     }
 
     /** @return why definitions do not follow; null when they do, or need not. Messages go on in any case */
-    private @Nullable String followDefinitions() {
-        takenBeforeDefinitions = lag.taken();
-        String fault = ends.followDefinitions(plan());
-        return fault == null ? null : "definition sync failed: " + fault;
+    private @Nullable String importDefinitions() {
+        receivedBeforeImport = lag.receivedCount();
+        String importError = context.importDefinitions(plan());
+        return importError == null ? null : "definition sync failed: " + importError;
     }
 
     @Override
-    public boolean hasNewDefinitions(long tag) {
-        if (plan().definitions() == null || tag <= takenBeforeDefinitions) {
+    public boolean refreshDefinitionsFor(long tag) {
+        if (plan().definitionsApi() == null || tag <= receivedBeforeImport) {
             return false;
         }
-        String fault = followDefinitions();
-        if (fault != null) {
+        String importError = importDefinitions();
+        if (importError != null) {
             // The message stays at its source until it is known whether its queue exists.
-            ended(fault);
+            onFailure(importError);
         }
-        return fault == null;
+        return importError == null;
     }
 
     /** Runs on the bridge's thread, once a second. */
     private void measureLag() {
         try {
-            checkRights();
+            checkPermissions();
             long now = clock.currentTimeMillis();
-            long waiting = Objects.requireNonNull(source).waiting() + source.spooled();
-            progress.behind(waiting + lag.underWay(), lag.sample(now, waiting));
-            if (--secondsToDefinitions == 0) {
-                String fault = followDefinitions();
-                progress.fault(fault == null ? notice : fault);
-                secondsToDefinitions = fault == null ? DEFINITIONS_SECONDS : DEFINITIONS_SECONDS_MAX;
+            long backlog = Objects.requireNonNull(source).readyCount() + source.spooledCount();
+            progress.updateLag(backlog + lag.inFlightCount(), lag.sample(now, backlog));
+            if (--secondsUntilImport == 0) {
+                String importError = importDefinitions();
+                progress.setProblem(importError == null ? uriWarning : importError);
+                secondsUntilImport = importError == null ? IMPORT_INTERVAL_SECONDS : IMPORT_RETRY_SECONDS;
             }
-            timers.schedule(() -> here(it -> measureLag()), LAG_NANOS);
+            timers.schedule(() -> runOnBridgeThread(activeTransfer -> measureLag()), LAG_INTERVAL_NANOS);
         } catch (BridgeException e) {
-            ended(String.valueOf(e.getMessage()));
+            onFailure(String.valueOf(e.getMessage()));
         }
     }
 
     /** Tries the addresses one after the other. @return the first that works */
-    private BrokerAddress first(List<BrokerAddress> addresses, ConnectAttempt attempt) throws BridgeException {
-        BridgeException last = new BridgeException("no URI is configured");
-        for (BrokerAddress each : ends.shuffled(addresses)) {
+    private BrokerAddress connectToAny(List<BrokerAddress> addresses, ConnectAttempt attempt) throws BridgeException {
+        BridgeException lastFailure = new BridgeException("no URI is configured");
+        for (BrokerAddress address : context.shuffled(addresses)) {
             try {
-                attempt.with(each);
-                return each;
+                attempt.connect(address);
+                return address;
             } catch (BridgeException e) {
-                last = new BridgeException(each + ": " + e.getMessage(), e.isHarmless());
+                lastFailure = new BridgeException(address + ": " + e.getMessage(), e.isHarmless());
             }
         }
-        throw last;
+        throw lastFailure;
     }
 
     void close() {
@@ -252,44 +257,46 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     }
 
     /** Asks without this bridge's thread, which exists only while there is something to do. */
-    private void askDemand(boolean isRepeating) {
-        Target asked = Objects.requireNonNull(target);
-        asked.demand(owner.whenConsumersLeave())
-                .whenComplete((answer, failure) -> timers.execute(() -> {
+    private void pollDemand(boolean isRepeating) {
+        Target currentTarget = Objects.requireNonNull(target);
+        currentTarget
+                .queryDemand(owner.consumersGoneCallback())
+                .whenComplete((queueDemand, failure) -> timers.execute(() -> {
                     if (!isClosed && failure == null) {
-                        follow(answer);
+                        applyDemand(queueDemand);
                     }
                     if (!isClosed && isRepeating) {
-                        boolean isQuiet = failure != null || answer.consumers() == 0;
-                        timers.schedule(() -> askDemand(true), isQuiet ? IDLE_NANOS : DEMAND_NANOS);
+                        boolean isIdle = failure != null || queueDemand.consumers() == 0;
+                        timers.schedule(() -> pollDemand(true), isIdle ? IDLE_POLL_NANOS : DEMAND_POLL_NANOS);
                     }
                 }));
     }
 
     /** On the executor of the timers. */
-    private void follow(QueueDemand now) {
-        boolean isPausedNow = !demand.isTaking(now) && !plan().isDraining() && !isDeletedByPause();
-        if (isPausedNow != isPaused) {
-            isPaused = isPausedNow;
-            here(it -> {
-                progress.idle(isPausedNow);
-                Objects.requireNonNull(source).pause(isPausedNow);
+    private void applyDemand(QueueDemand queueDemand) {
+        boolean shouldPause = !demandRule.update(queueDemand) && !plan().isDraining() && !wouldPauseDeleteQueue();
+        if (shouldPause != isPaused) {
+            isPaused = shouldPause;
+            runOnBridgeThread(activeTransfer -> {
+                progress.setIdle(shouldPause);
+                Objects.requireNonNull(source).setPaused(shouldPause);
             });
         }
     }
 
     /** A pause ends the consumer, and an auto-delete queue would be deleted with its last one. */
-    private boolean isDeletedByPause() {
-        return !isPaused && plan().from().place() instanceof SourceSpec.ExistingQueue queue && queue.isAutoDelete();
+    private boolean wouldPauseDeleteQueue() {
+        return !isPaused && plan().source().spec() instanceof SourceSpec.ExistingQueue queue && queue.isAutoDelete();
     }
 
     /** Runs the task on the bridge's thread, unless this run has ended. */
-    private void here(Consumer<Transfer> task) {
+    private void runOnBridgeThread(Consumer<Transfer> task) {
         thread.execute(() -> {
             Transfer current = transfer;
             if (!isClosed && current != null) {
                 task.accept(current);
-                progress.held(current.held() + Objects.requireNonNull(source).spooled());
+                progress.unackedCount(
+                        current.unackedCount() + Objects.requireNonNull(source).spooledCount());
                 checkComplete();
             }
         });
@@ -301,63 +308,65 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
                 && transfer.isComplete()
                 && (plan().ackMode() == AckMode.ON_CONFIRM
                         || !Objects.requireNonNull(target).hasUnsent())) {
-            LOG.info("{} has moved all {} messages", plan().shown(), transfer.published());
-            owner.completed();
+            LOG.info("{} has moved all {} messages", plan().displayName(), transfer.publishedCount());
+            owner.onRunCompleted();
         }
     }
 
     @Override
-    public void taken(SourceMessage message) {
-        here(it -> {
-            String refusal = ends.refusal(plan());
+    public void onMessage(SourceMessage message) {
+        runOnBridgeThread(activeTransfer -> {
+            String refusal = context.refusalReason(plan());
             if (refusal != null) {
-                owner.failed(this, refusal);
+                owner.onRunFailed(this, refusal);
                 return;
             }
-            lag.add();
-            it.taken(message);
+            lag.recordReceived();
+            activeTransfer.onMessage(message);
         });
     }
 
     @Override
-    public void stuck(long tag, String reason) {
-        here(it -> {
-            if (!it.isStuck()) {
-                holdUp("a message cannot be transferred, and blocks those behind it: " + reason);
+    public void onUndeliverable(long tag, String reason) {
+        runOnBridgeThread(activeTransfer -> {
+            if (!activeTransfer.isStuck()) {
+                reportStall("a message cannot be transferred, and blocks those behind it: " + reason);
             }
-            it.stuck(tag);
+            activeTransfer.onUndeliverable(tag);
         });
     }
 
     @Override
-    public void starved(boolean isStarved) {
-        here(it -> {
-            long number = ++starvations;
+    public void onStarvationChanged(boolean isStarved) {
+        runOnBridgeThread(activeTransfer -> {
+            long sequence = ++starvationSequence;
             if (isStarved) {
-                timers.schedule(() -> here(later -> showStarved(number)), STARVED_NANOS);
-            } else if (isShownStarved && !it.isStuck()) {
-                isShownStarved = false;
-                progress.heldUp(null);
+                timers.schedule(
+                        () -> runOnBridgeThread(ignored -> reportStarvation(sequence)), STARVATION_THRESHOLD_NANOS);
+            } else if (isStarvationReported && !activeTransfer.isStuck()) {
+                isStarvationReported = false;
+                progress.setStallReason(null);
             }
         });
     }
 
-    private void showStarved(long number) {
-        if (number == starvations) {
-            isShownStarved = true;
-            holdUp("other shovels and links hold all memory that this node has for them: unblock those, or raise -Xmx");
+    private void reportStarvation(long sequence) {
+        if (sequence == starvationSequence) {
+            isStarvationReported = true;
+            reportStall(
+                    "other shovels and links hold all memory that this node has for them: unblock those, or raise -Xmx");
         }
     }
 
     @Override
-    public void later(Runnable task) {
-        here(it -> task.run());
+    public void runLater(Runnable task) {
+        runOnBridgeThread(activeTransfer -> task.run());
     }
 
     @Override
-    public void sent() {
+    public void onWritable() {
         if (plan().ackMode() != AckMode.ON_CONFIRM) {
-            here(Transfer::flow);
+            runOnBridgeThread(Transfer::publishPending);
         }
     }
 
@@ -368,86 +377,86 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     }
 
     @Override
-    public void confirmed(List<Long> tags) {
-        here(it -> {
-            moved(it.confirmed(tags));
-            if (refusals > 0 && !it.isResting()) {
-                refusals = 0;
-                if (!it.isStuck()) {
-                    progress.heldUp(null);
+    public void onConfirmed(List<Long> tags) {
+        runOnBridgeThread(activeTransfer -> {
+            recordTransferred(activeTransfer.onConfirmed(tags));
+            if (consecutiveRefusals > 0 && !activeTransfer.isAwaitingRetry()) {
+                consecutiveRefusals = 0;
+                if (!activeTransfer.isStuck()) {
+                    progress.setStallReason(null);
                 }
             }
         });
     }
 
     @Override
-    public void refused(List<Long> tags, String reason, boolean isRetryCheap) {
-        here(it -> {
+    public void onRefused(List<Long> tags, String reason, boolean isRetryCheap) {
+        runOnBridgeThread(activeTransfer -> {
             if (plan().ackMode() != AckMode.ON_CONFIRM) {
                 // The message has left its source, and so would all after it.
-                owner.failed(this, reason);
-            } else if (it.refused(tags)) {
-                long most = TimeUnit.SECONDS.toNanos(isRetryCheap ? 1 : RETRY_SECONDS_MAX);
-                long pause = Math.min(most, RETRY_NANOS << Math.min(refusals++, 20));
-                timers.schedule(() -> here(Transfer::retry), pause);
-                if (!it.isStuck()) {
-                    holdUp(reason);
+                owner.onRunFailed(this, reason);
+            } else if (activeTransfer.onRefused(tags)) {
+                long maxDelayNanos = TimeUnit.SECONDS.toNanos(isRetryCheap ? 1 : MAX_RETRY_SECONDS);
+                long delayNanos = Math.min(maxDelayNanos, INITIAL_RETRY_NANOS << Math.min(consecutiveRefusals++, 20));
+                timers.schedule(() -> runOnBridgeThread(Transfer::retry), delayNanos);
+                if (!activeTransfer.isStuck()) {
+                    reportStall(reason);
                 }
             }
         });
     }
 
-    private void holdUp(String reason) {
-        if (!reason.equals(heldUpFor)) {
-            heldUpFor = reason;
-            LOG.warn("{} is blocked: {}", plan().shown(), reason);
+    private void reportStall(String reason) {
+        if (!reason.equals(loggedStallReason)) {
+            loggedStallReason = reason;
+            LOG.warn("{} is blocked: {}", plan().displayName(), reason);
         }
-        progress.heldUp(reason);
+        progress.setStallReason(reason);
     }
 
-    private void moved(int count) {
+    private void recordTransferred(int count) {
         if (count > 0) {
-            hasMoved = true;
-            lag.moved(count);
-            progress.moved(count);
-            ends.moved(count);
+            hasTransferred = true;
+            lag.recordTransferred(count);
+            progress.recordTransferred(count);
+            context.recordTransferred(count);
         }
     }
 
     @Override
-    public void unroutable() {
-        here(it -> {
-            if (plan().to().queue() == null) {
-                progress.unroutable();
+    public void onUnroutable() {
+        runOnBridgeThread(activeTransfer -> {
+            if (plan().target().queue() == null) {
+                progress.recordUnroutable();
             } else {
-                owner.failed(this, "destination queue '" + plan().to().queue() + "' no longer exists");
+                owner.onRunFailed(this, "destination queue '" + plan().target().queue() + "' no longer exists");
             }
         });
     }
 
     @Override
-    public void blocked(boolean isBlocked) {
-        here(it -> {
-            progress.blocked(isBlocked);
-            it.blocked(isBlocked);
+    public void onBlockedChanged(boolean isBlocked) {
+        runOnBridgeThread(activeTransfer -> {
+            progress.setBlocked(isBlocked);
+            activeTransfer.setBlocked(isBlocked);
         });
     }
 
     @Override
-    public void ended(String reason) {
-        thread.execute(() -> owner.failed(this, reason));
+    public void onFailure(String reason) {
+        thread.execute(() -> owner.onRunFailed(this, reason));
     }
 
     @Override
     public void publish(SourceMessage message) {
-        Message stamped = Objects.requireNonNull(stamp).on(message, clock.currentTimeMillis());
-        if (stamped == null) {
-            here(it -> it.confirmed(List.of(message.tag())));
+        Message transformed = Objects.requireNonNull(transformer).transform(message, clock.currentTimeMillis());
+        if (transformed == null) {
+            runOnBridgeThread(activeTransfer -> activeTransfer.onConfirmed(List.of(message.tag())));
             return;
         }
-        Objects.requireNonNull(target).publish(message.tag(), stamped, message.isRedelivered());
+        Objects.requireNonNull(target).publish(message.tag(), transformed, message.isRedelivered());
         if (plan().ackMode() != AckMode.ON_CONFIRM) {
-            moved(1);
+            recordTransferred(1);
         }
     }
 

@@ -21,26 +21,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeliveryReceiver implements MessagePool.Holder {
     /** The objects around a message, and its names. */
-    private static final int MESSAGE_BYTES = 512;
+    private static final int MESSAGE_OVERHEAD_BYTES = 512;
 
     /** Disk space comes free without a signal, and the waiting thread has heartbeats to send. */
-    private static final long ROOM_MILLIS_MAX = 100;
+    private static final long MAX_CAPACITY_WAIT_MILLIS = 100;
 
     /** Has a permit when there may be room for a delivery that waits. */
-    private final Semaphore progress = new Semaphore(0);
+    private final Semaphore capacitySignal = new Semaphore(0);
 
-    private final Source.Listener hears;
+    private final Source.Listener listener;
     private final Spool spool;
     private final MessagePool.Share memory;
     /** Guarded by this, like the fields below. */
-    private final UnackedSizeTracker held = new UnackedSizeTracker();
+    private final UnackedSizeTracker unackedSizes = new UnackedSizeTracker();
 
     private final Queue<Spool.Entry> spooled = new ArrayDeque<>();
-    private Spool.@Nullable Entry incomplete;
+    private Spool.@Nullable Entry partialEntry;
     private boolean isClosed;
 
-    DeliveryReceiver(Source.Listener hears, MessagePool pool, Spool spool) {
-        this.hears = hears;
+    DeliveryReceiver(Source.Listener listener, MessagePool pool, Spool spool) {
+        this.listener = listener;
         this.spool = spool;
         this.memory = pool.share(MessagePool.Use.BRIDGES, this);
     }
@@ -50,13 +50,13 @@ final class DeliveryReceiver implements MessagePool.Holder {
     BodySink receive(Delivery delivery, byte[] properties) {
         BodySink sink = tryReceive(delivery, properties);
         try {
-            return sink == null && progress.tryAcquire(ROOM_MILLIS_MAX, TimeUnit.MILLISECONDS)
+            return sink == null && capacitySignal.tryAcquire(MAX_CAPACITY_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                     ? tryReceive(delivery, properties)
                     : sink;
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             close();
-            hears.ended("this node is stopping");
+            listener.onFailure("this node is stopping");
             return BodySink.DISCARD;
         }
     }
@@ -69,12 +69,12 @@ final class DeliveryReceiver implements MessagePool.Holder {
             return new MemorySink(delivery, properties);
         }
         try {
-            incomplete = spool.open(delivery, properties.length);
+            partialEntry = spool.open(delivery, properties.length);
         } catch (IOException e) {
             fail(e);
             return BodySink.DISCARD;
         }
-        if (incomplete == null) {
+        if (partialEntry == null) {
             return null;
         }
         BodySink sink = new SpoolSink();
@@ -83,12 +83,12 @@ final class DeliveryReceiver implements MessagePool.Holder {
     }
 
     private boolean reserve(Delivery delivery, int propertyBytes) {
-        long bytes = (long) MESSAGE_BYTES + propertyBytes + delivery.bodyBytes();
-        boolean isTaken = memory.tryTake(bytes);
-        if (isTaken) {
-            held.add(delivery.tag(), bytes);
+        long bytes = (long) MESSAGE_OVERHEAD_BYTES + propertyBytes + delivery.bodyBytes();
+        boolean isReserved = memory.tryAcquire(bytes);
+        if (isReserved) {
+            unackedSizes.add(delivery.tag(), bytes);
         }
-        return isTaken;
+        return isReserved;
     }
 
     private final class MemorySink implements BodySink {
@@ -109,8 +109,8 @@ final class DeliveryReceiver implements MessagePool.Holder {
 
         @Override
         public void complete() {
-            hears.taken(new SourceMessage(
-                    delivery.tag(), delivery.message(properties, body.array()), delivery.isRedelivered()));
+            listener.onMessage(new SourceMessage(
+                    delivery.tag(), delivery.toMessage(properties, body.array()), delivery.isRedelivered()));
         }
     }
 
@@ -119,8 +119,8 @@ final class DeliveryReceiver implements MessagePool.Holder {
         public void write(byte[] bytes, int offset, int length) {
             synchronized (DeliveryReceiver.this) {
                 try {
-                    if (incomplete != null) {
-                        incomplete.append(bytes, offset, length);
+                    if (partialEntry != null) {
+                        partialEntry.append(bytes, offset, length);
                     }
                 } catch (IOException e) {
                     fail(e);
@@ -131,36 +131,36 @@ final class DeliveryReceiver implements MessagePool.Holder {
         @Override
         public void complete() {
             synchronized (DeliveryReceiver.this) {
-                if (incomplete != null) {
-                    spooled.add(incomplete);
-                    incomplete = null;
-                    hears.later(DeliveryReceiver.this::load);
+                if (partialEntry != null) {
+                    spooled.add(partialEntry);
+                    partialEntry = null;
+                    listener.runLater(DeliveryReceiver.this::loadSpooled);
                 }
             }
         }
     }
 
     @Override
-    public void room() {
-        hears.later(this::load);
+    public void onCapacityAvailable() {
+        listener.runLater(this::loadSpooled);
     }
 
     @Override
-    public void starved(boolean isStarved) {
-        hears.starved(isStarved);
+    public void onStarvationChanged(boolean isStarved) {
+        listener.onStarvationChanged(isStarved);
     }
 
     /** On the bridge's thread. */
-    private synchronized void load() {
+    private synchronized void loadSpooled() {
         try {
             for (Spool.Entry next = spooled.peek();
                     next != null && reserve(next.delivery, next.propertyBytes);
                     next = spooled.peek()) {
-                hears.taken(new SourceMessage(next.delivery.tag(), next.read(), next.delivery.isRedelivered()));
+                listener.onMessage(new SourceMessage(next.delivery.tag(), next.read(), next.delivery.isRedelivered()));
                 spooled.remove().delete();
             }
-            if (progress.availablePermits() == 0) {
-                progress.release();
+            if (capacitySignal.availablePermits() == 0) {
+                capacitySignal.release();
             }
         } catch (IOException e) {
             fail(e);
@@ -170,15 +170,15 @@ final class DeliveryReceiver implements MessagePool.Holder {
     /** No later message may be handed over, because its ack would cover the missing one. */
     private void fail(IOException cause) {
         close();
-        hears.ended("cannot buffer a message in the data directory: " + Causes.describe(cause));
+        listener.onFailure("cannot buffer a message in the data directory: " + Causes.describe(cause));
     }
 
     synchronized void acknowledge(long tag, boolean isMultiple) {
-        memory.release(held.acknowledge(tag, isMultiple));
+        memory.release(unackedSizes.acknowledge(tag, isMultiple));
     }
 
     /** The deliveries that the bridge has not seen yet. */
-    synchronized int spooled() {
+    synchronized int spooledCount() {
         return spooled.size();
     }
 
@@ -187,9 +187,9 @@ final class DeliveryReceiver implements MessagePool.Holder {
         memory.close();
         spooled.forEach(Spool.Entry::delete);
         spooled.clear();
-        if (incomplete != null) {
-            incomplete.delete();
-            incomplete = null;
+        if (partialEntry != null) {
+            partialEntry.delete();
+            partialEntry = null;
         }
     }
 }

@@ -7,21 +7,21 @@ import io.leveret.node.broker.queue.QueueDemand;
  * when there is no consumer any more, or when as many messages wait as may be on their way. Pure.
  */
 final class DemandRule {
-    private final int enough;
-    private boolean isTaking;
+    private final int pauseThreshold;
+    private boolean isConsuming;
 
-    /** @param enough so many waiting messages are enough */
-    DemandRule(int enough) {
-        this.enough = enough;
+    /** @param pauseThreshold so many waiting messages are enough */
+    DemandRule(int pauseThreshold) {
+        this.pauseThreshold = pauseThreshold;
     }
 
     /** @return whether the bridge should take messages now */
-    boolean isTaking(QueueDemand demand) {
-        if (isTaking) {
-            isTaking = demand.consumers() > 0 && demand.ready() < enough;
+    boolean update(QueueDemand demand) {
+        if (isConsuming) {
+            isConsuming = demand.consumers() > 0 && demand.ready() < pauseThreshold;
         } else {
-            isTaking = demand.ready() == 0 && demand.hasRoom();
+            isConsuming = demand.ready() == 0 && demand.hasCapacity();
         }
-        return isTaking;
+        return isConsuming;
     }
 }

@@ -9,29 +9,29 @@ import java.util.Deque;
  */
 final class LagTracker {
     /** At one sample a second, this is a lag of more than two hours. A longer one is shown as growing from there. */
-    private static final int SAMPLES_MAX = 10_000;
+    private static final int MAX_SAMPLES = 10_000;
 
-    private record Sample(long atMillis, long end) {}
+    private record Sample(long atMillis, long total) {}
 
     private final Deque<Sample> samples = new ArrayDeque<>();
-    private long taken;
-    private long moved;
+    private long received;
+    private long transferred;
     /** The time of the previous sample. */
-    private long askedMillis;
+    private long lastSampleMillis;
 
     /** The source has delivered a message. */
-    void add() {
-        taken++;
+    void recordReceived() {
+        received++;
     }
 
     /** How many messages the source has delivered. */
-    long taken() {
-        return taken;
+    long receivedCount() {
+        return received;
     }
 
     /** The target has confirmed messages. */
-    void moved(int count) {
-        moved += count;
+    void recordTransferred(int count) {
+        transferred += count;
     }
 
     /**
@@ -41,25 +41,25 @@ final class LagTracker {
      * @param nowMillis when the source was asked
      * @return what was in the queue until this time has been moved, in milliseconds since 1970; 0: that is not known
      */
-    long sample(long nowMillis, long waiting) {
-        long end = taken + waiting;
-        while (!samples.isEmpty() && samples.getLast().end() > end) {
+    long sample(long nowMillis, long backlog) {
+        long total = received + backlog;
+        while (!samples.isEmpty() && samples.getLast().total() > total) {
             // The queue was full, and has dropped messages.
             samples.removeLast();
         }
-        if (askedMillis != 0 && samples.size() < SAMPLES_MAX) {
-            samples.add(new Sample(askedMillis, end));
+        if (lastSampleMillis != 0 && samples.size() < MAX_SAMPLES) {
+            samples.add(new Sample(lastSampleMillis, total));
         }
-        askedMillis = nowMillis;
-        long until = 0;
-        while (!samples.isEmpty() && samples.element().end() <= moved) {
-            until = samples.remove().atMillis();
+        lastSampleMillis = nowMillis;
+        long caughtUpToMillis = 0;
+        while (!samples.isEmpty() && samples.element().total() <= transferred) {
+            caughtUpToMillis = samples.remove().atMillis();
         }
-        return until;
+        return caughtUpToMillis;
     }
 
     /** The messages that are on their way. */
-    long underWay() {
-        return taken - moved;
+    long inFlightCount() {
+        return received - transferred;
     }
 }

@@ -33,14 +33,14 @@ record LocalBroker(
         String ownerPrefix,
         SerialExecutor executor) {
 
-    private static final long ANSWER_SECONDS_MAX = 30;
+    private static final long REQUEST_TIMEOUT_SECONDS = 30;
 
     /** The same broker for one bridge, whose tasks run on this executor. */
-    LocalBroker on(SerialExecutor own) {
-        return new LocalBroker(vhosts, permissions, clusterName, ownerPrefix, own);
+    LocalBroker withExecutor(SerialExecutor bridgeExecutor) {
+        return new LocalBroker(vhosts, permissions, clusterName, ownerPrefix, bridgeExecutor);
     }
 
-    PermissionChecker rights(@Nullable Creator user) {
+    PermissionChecker checkerFor(@Nullable Creator user) {
         return new PermissionChecker(permissions, user);
     }
 
@@ -59,14 +59,14 @@ record LocalBroker(
     /** Waits for an answer of the broker. Its refusals become the reason of the failure. */
     static <T extends @Nullable Object> T await(CompletionStage<T> stage) throws BridgeException {
         try {
-            return stage.toCompletableFuture().get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+            return stage.toCompletableFuture().get(REQUEST_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | CompletionException e) {
             throw new BridgeException(Causes.describe(e));
         } catch (TimeoutException e) {
             throw new BridgeException(
-                    Causes.timedOut("request to the local cluster", Duration.ofSeconds(ANSWER_SECONDS_MAX)));
+                    Causes.timedOut("request to the local cluster", Duration.ofSeconds(REQUEST_TIMEOUT_SECONDS)));
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             throw new BridgeException("this node is stopping");
         }
     }

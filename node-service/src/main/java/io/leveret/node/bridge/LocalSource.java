@@ -32,7 +32,7 @@ final class LocalSource implements Source {
     private @Nullable VirtualHost vhost;
     private @Nullable SourceQueue queue;
     private @Nullable Listener listener;
-    private @Nullable BridgeSubscriber consumer;
+    private @Nullable BridgeSubscriber bridgeSubscriber;
     private @Nullable QueueHandle handle;
 
     /** @param bindings the right bindings of a {@link SourceSpec.FederatedExchange} now */
@@ -51,29 +51,31 @@ final class LocalSource implements Source {
     }
 
     @Override
-    public OpenResult open(Listener hears, boolean isPaused) throws BridgeException {
-        listener = hears;
-        VirtualHost found = broker.vhost(address.localVhost());
-        vhost = found;
+    public OpenResult open(Listener sourceListener, boolean isPaused) throws BridgeException {
+        listener = sourceListener;
+        VirtualHost sourceVhost = broker.vhost(address.localVhost());
+        vhost = sourceVhost;
         try {
-            Topology topology = new LocalTopology(found, broker.rights(plan.reader()), owner);
+            Topology topology = new LocalTopology(sourceVhost, broker.checkerFor(plan.sourceUser()), owner);
             SourceQueue declared = SourceQueue.declare(topology, plan, bindings);
             queue = declared;
-            QueueHandle opened = LocalBroker.await(found.openQueue(declared.name(), owner));
-            handle = opened;
-            BridgeSubscriber made = new BridgeSubscriber(hears, isPaused);
-            consumer = made;
+            QueueHandle queueHandle = LocalBroker.await(sourceVhost.openQueue(declared.name(), owner));
+            handle = queueHandle;
+            BridgeSubscriber subscriber = new BridgeSubscriber(sourceListener, isPaused);
+            bridgeSubscriber = subscriber;
             SubscriptionOptions options = new SubscriptionOptions(
                     owner,
                     plan.consumerTag().isEmpty() ? plan.connectionName() : plan.consumerTag(),
                     false,
                     false,
-                    plan.from().prefetch(),
+                    plan.source().prefetch(),
                     false,
-                    plan.from().consumerArguments());
-            long before = waiting();
-            LocalBroker.await(opened.subscribe(made, options).thenAcceptAsync(made::opened, broker.executor()));
-            return new OpenResult(before, broker.clusterName().get());
+                    plan.source().consumerArguments());
+            long initialBacklog = readyCount();
+            LocalBroker.await(queueHandle
+                    .subscribe(subscriber, options)
+                    .thenAcceptAsync(subscriber::onSubscribed, broker.executor()));
+            return new OpenResult(initialBacklog, broker.clusterName().get());
         } catch (BridgeException e) {
             close();
             throw e;
@@ -81,36 +83,36 @@ final class LocalSource implements Source {
     }
 
     @Override
-    public long waiting() throws BridgeException {
+    public long readyCount() throws BridgeException {
         return handle == null ? 0 : LocalBroker.await(handle.counts()).ready();
     }
 
     @Override
-    public void pause(boolean isPaused) {
-        onConsumer(open -> open.pause(isPaused));
+    public void setPaused(boolean isPaused) {
+        withConsumer(active -> active.pause(isPaused));
     }
 
     @Override
     public void acknowledge(long tag, boolean isMultiple) {
-        onConsumer(open -> open.acknowledge(tag, isMultiple));
+        withConsumer(active -> active.acknowledge(tag, isMultiple));
     }
 
-    private void onConsumer(java.util.function.Consumer<BridgeSubscriber> task) {
-        BridgeSubscriber open = consumer;
-        if (open != null) {
-            broker.executor().execute(() -> task.accept(open));
+    private void withConsumer(java.util.function.Consumer<BridgeSubscriber> task) {
+        BridgeSubscriber active = bridgeSubscriber;
+        if (active != null) {
+            broker.executor().execute(() -> task.accept(active));
         }
     }
 
     @Override
-    public void refresh() {
-        UpstreamBindingSync copy = queue == null ? null : queue.copy();
-        if (copy != null) {
+    public void refreshBindings() {
+        UpstreamBindingSync bindingSync = queue == null ? null : queue.bindingSync();
+        if (bindingSync != null) {
             try {
-                copy.refresh();
+                bindingSync.refresh();
             } catch (BridgeException e) {
                 if (listener != null) {
-                    listener.ended(String.valueOf(e.getMessage()));
+                    listener.onFailure(String.valueOf(e.getMessage()));
                 }
             }
         }
@@ -118,24 +120,24 @@ final class LocalSource implements Source {
 
     @Override
     public void close() {
-        onConsumer(BridgeSubscriber::close);
-        consumer = null;
-        if (vhost != null && plan.from().place() instanceof SourceSpec.Exchange) {
-            vhost.closeOwner(owner);
+        withConsumer(BridgeSubscriber::close);
+        bridgeSubscriber = null;
+        if (vhost != null && plan.source().spec() instanceof SourceSpec.Exchange) {
+            vhost.deleteExclusiveQueues(owner);
         }
     }
 
     /** Owned by the event loop. */
     private final class BridgeSubscriber implements Subscriber, MessagePool.Holder {
         private final Listener listener;
-        private final UnackedSizeTracker held = new UnackedSizeTracker();
+        private final UnackedSizeTracker unackedSizes = new UnackedSizeTracker();
         private final MessagePool.Share share = memory.share(MessagePool.Use.BRIDGES, this);
         private @Nullable Subscription subscription;
         /** Stands for the size of the next delivery, which the queue does not tell. */
-        private volatile int lastBytes = MessagePool.SMALL_BYTES + 1;
+        private volatile int lastMessageBytes = MessagePool.SMALL_BYTES + 1;
 
         private volatile boolean isPaused;
-        private long lowest = 1;
+        private long lowestUnackedTag = 1;
         private boolean isClosed;
 
         BridgeSubscriber(Listener listener, boolean isPaused) {
@@ -144,15 +146,15 @@ final class LocalSource implements Source {
         }
 
         /** The answer may come when the bridge has given up. */
-        void opened(Subscription opened) {
-            subscription = opened;
+        void onSubscribed(Subscription newSubscription) {
+            subscription = newSubscription;
             if (isClosed) {
-                opened.close();
+                newSubscription.close();
             } else if (isPaused) {
-                opened.pause();
+                newSubscription.pause();
             } else {
                 // There may have been room before the subscription was known.
-                opened.resume();
+                newSubscription.resume();
             }
         }
 
@@ -163,69 +165,69 @@ final class LocalSource implements Source {
 
         @Override
         public boolean isWritable() {
-            return !isPaused && share.hasRoom(lastBytes);
+            return !isPaused && share.checkCapacity(lastMessageBytes);
         }
 
         @Override
-        public void room() {
+        public void onCapacityAvailable() {
             broker.executor().execute(this::resume);
         }
 
         @Override
-        public void starved(boolean isStarved) {
-            listener.starved(isStarved);
+        public void onStarvationChanged(boolean isStarved) {
+            listener.onStarvationChanged(isStarved);
         }
 
         @Override
-        public void deliver(long number, Message message, boolean isRedelivered) {
+        public void deliver(long tag, Message message, boolean isRedelivered) {
             if (!isClosed) {
                 int bytes = message.memoryBytes();
-                lastBytes = bytes;
-                held.add(number, bytes);
-                share.take(bytes);
-                listener.taken(new SourceMessage(number, CcHeaders.shown(message), isRedelivered));
+                lastMessageBytes = bytes;
+                unackedSizes.add(tag, bytes);
+                share.forceAcquire(bytes);
+                listener.onMessage(new SourceMessage(tag, CcHeaders.withoutBcc(message), isRedelivered));
             }
         }
 
         @Override
-        public void cancelled(CancelReason reason) {
-            listener.ended(
+        public void onCancelled(CancelReason reason) {
+            listener.onFailure(
                     reason == CancelReason.QUEUE_DELETED ? "the queue was deleted" : "the queue has no leader now");
         }
 
-        void pause(boolean isPausedNow) {
-            isPaused = isPausedNow;
-            Subscription open = subscription;
-            if (isPausedNow && open != null && !isClosed) {
-                open.pause();
+        void pause(boolean paused) {
+            isPaused = paused;
+            Subscription active = subscription;
+            if (paused && active != null && !isClosed) {
+                active.pause();
             }
             resume();
         }
 
         private void resume() {
-            Subscription open = subscription;
-            if (open != null && !isClosed && isWritable()) {
-                open.resume();
+            Subscription active = subscription;
+            if (active != null && !isClosed && isWritable()) {
+                active.resume();
             }
         }
 
         void acknowledge(long tag, boolean isMultiple) {
-            Subscription open = subscription;
-            if (open == null || isClosed) {
+            Subscription active = subscription;
+            if (active == null || isClosed) {
                 return;
             }
-            long from = isMultiple ? lowest : tag;
-            open.settle(from, tag, Settlement.ACK);
-            lowest = isMultiple ? tag + 1 : lowest;
-            share.release(held.acknowledge(tag, isMultiple));
+            long firstTag = isMultiple ? lowestUnackedTag : tag;
+            active.settle(firstTag, tag, Settlement.ACK);
+            lowestUnackedTag = isMultiple ? tag + 1 : lowestUnackedTag;
+            share.release(unackedSizes.acknowledge(tag, isMultiple));
         }
 
         void close() {
             isClosed = true;
             share.close();
-            Subscription open = subscription;
-            if (open != null) {
-                open.close();
+            Subscription active = subscription;
+            if (active != null) {
+                active.close();
             }
         }
     }

@@ -41,10 +41,10 @@ final class LocalTarget implements Target {
     private final BrokerAddress address;
     private final ConfirmAggregator confirms;
     /** Without confirms a message has left its source, and its share, before the queues answer. */
-    private final MessagePool.Share unanswered;
+    private final MessagePool.Share inFlightMemory;
 
-    private final AtomicInteger underWay = new AtomicInteger();
-    private volatile int lastBytes = 1;
+    private final AtomicInteger inFlightCount = new AtomicInteger();
+    private volatile int lastMessageBytes = 1;
 
     private @Nullable PublishPath path;
     private @Nullable Listener listener;
@@ -52,48 +52,50 @@ final class LocalTarget implements Target {
     private volatile boolean isBlocked;
     private volatile boolean isClosed;
     /** The queues that have refused a message, by its tag. A retry goes only to these. */
-    private final Map<Long, RoutedMessage> refused = new ConcurrentHashMap<>();
+    private final Map<Long, RoutedMessage> pendingRetries = new ConcurrentHashMap<>();
 
     LocalTarget(LocalBroker broker, MessagePool memory, BridgePlan plan, BrokerAddress address) {
         this.broker = broker;
         this.plan = plan;
         this.address = address;
-        this.unanswered = memory.share(MessagePool.Use.BRIDGES);
+        this.inFlightMemory = memory.share(MessagePool.Use.BRIDGES);
         // The source delivers again what is not acknowledged, to the next run of this bridge.
-        this.confirms = broker.vhosts().confirms(broker.executor(), plan.ackMode() == AckMode.ON_CONFIRM);
+        this.confirms = broker.vhosts().newPublisher(broker.executor(), plan.ackMode() == AckMode.ON_CONFIRM);
     }
 
     @Override
-    public void open(Listener hears) throws BridgeException {
-        listener = hears;
-        VirtualHost found = broker.vhost(address.localVhost());
-        Creator writer = plan.writer();
-        PermissionChecker rights = broker.rights(writer);
-        Firehose.TraceContext tap = new Firehose.TraceContext(
-                plan.shown(), 0, writer == null ? "none" : writer.name().value());
-        path = found.path(wayIn(), rights, () -> tap);
-        Topology topology = new LocalTopology(found, rights, "");
-        plan.atTarget().declare(topology);
-        String queue = plan.to().queue();
-        String exchange = plan.to().exchange();
+    public void open(Listener targetListener) throws BridgeException {
+        listener = targetListener;
+        VirtualHost targetVhost = broker.vhost(address.localVhost());
+        Creator targetUser = plan.targetUser();
+        PermissionChecker checker = broker.checkerFor(targetUser);
+        Firehose.TraceContext traceContext = new Firehose.TraceContext(
+                plan.displayName(),
+                0,
+                targetUser == null ? "none" : targetUser.name().value());
+        path = targetVhost.publishPath(publishSource(), checker, () -> traceContext);
+        Topology topology = new LocalTopology(targetVhost, checker, "");
+        plan.targetDeclarations().declare(topology);
+        String queue = plan.target().queue();
+        String exchange = plan.target().exchange();
         if (queue != null) {
             if (QueueKind.of(queue).isInternal()) {
                 throw new BridgeException("queue '" + queue + "' is internal: only the broker publishes to it");
             }
             topology.declareIfMissing(
-                    new SourceSpec.Queue(queue, true, false, plan.to().queueArguments()));
-            handle = LocalBroker.await(found.openQueue(queue, ""));
+                    new SourceSpec.Queue(queue, true, false, plan.target().queueArguments()));
+            handle = LocalBroker.await(targetVhost.openQueue(queue, ""));
         } else if (exchange != null && !exchange.isEmpty()) {
-            LocalBroker.await(found.inspectExchange(exchange));
+            LocalBroker.await(targetVhost.declareExchangePassive(exchange));
         }
-        noticeAlarm();
+        blockIfAlarmed();
     }
 
-    private PublishSource wayIn() {
-        if (plan.to().isKeepingOrigin()) {
+    private PublishSource publishSource() {
+        if (plan.target().keepsOrigin()) {
             return PublishSource.QUEUE_LINK;
         }
-        return plan.from().place() instanceof SourceSpec.Queue source && source.isOfCopies()
+        return plan.source().spec() instanceof SourceSpec.Queue source && source.isStandby()
                 ? PublishSource.STANDBY
                 : PublishSource.BRIDGE;
     }
@@ -106,63 +108,63 @@ final class LocalTarget implements Target {
         return Objects.requireNonNull(path, "not open");
     }
 
-    private void noticeAlarm() {
-        if (!isBlocked && path().blockedBy() != null) {
+    private void blockIfAlarmed() {
+        if (!isBlocked && path().blockedReason() != null) {
             isBlocked = true;
-            listener().blocked(true);
-            broker.executor().schedule(this::checkAlarm, ALARM_CHECK_NANOS);
+            listener().onBlockedChanged(true);
+            broker.executor().schedule(this::pollAlarm, ALARM_CHECK_NANOS);
         }
     }
 
     @Override
-    public void publish(long tag, Message message, boolean isRepeated) {
-        noticeAlarm();
-        RoutedMessage again = refused.remove(tag);
+    public void publish(long tag, Message message, boolean isPossibleDuplicate) {
+        blockIfAlarmed();
+        RoutedMessage retry = pendingRetries.remove(tag);
         RoutedMessage routed;
         try {
             // A queue may have been deleted to be declared with more room.
-            routed = again != null && again.queues().stream().noneMatch(QueueHandle::isDeleted)
-                    ? again
-                    : destinations(tag, message);
+            routed = retry != null && retry.queues().stream().noneMatch(QueueHandle::isDeleted)
+                    ? retry
+                    : route(tag, message);
         } catch (AccessRefusedException | BridgeException e) {
-            listener().ended(String.valueOf(e.getMessage()));
+            listener().onFailure(String.valueOf(e.getMessage()));
             return;
         } catch (BrokerException e) {
-            if (plan.atTarget().steps().isEmpty()) {
-                listener().refused(List.of(tag), String.valueOf(e.getMessage()), true);
+            if (plan.targetDeclarations().steps().isEmpty()) {
+                listener().onRefused(List.of(tag), String.valueOf(e.getMessage()), true);
             } else {
                 // The next run declares what is missing.
-                listener().ended(String.valueOf(e.getMessage()));
+                listener().onFailure(String.valueOf(e.getMessage()));
             }
             return;
         }
-        if (plan.to().queue() == null
-                ? routed.receivers() == 0
+        if (plan.target().queue() == null
+                ? routed.destinationCount() == 0
                 : routed.queues().isEmpty()) {
-            listener().unroutable();
+            listener().onUnroutable();
         }
         int bytes = plan.ackMode() == AckMode.ON_CONFIRM ? 0 : message.memoryBytes();
         if (bytes > 0) {
-            lastBytes = bytes;
-            underWay.incrementAndGet();
-            unanswered.take(bytes);
+            lastMessageBytes = bytes;
+            inFlightCount.incrementAndGet();
+            inFlightMemory.forceAcquire(bytes);
         }
         broker.executor()
-                .execute(() -> confirms.publish(path(), routed, isRepeated, refusing -> {
+                .execute(() -> confirms.publish(path(), routed, isPossibleDuplicate, refusingQueues -> {
                     if (bytes > 0) {
-                        unanswered.release(bytes);
-                        if (underWay.decrementAndGet() == 0) {
-                            listener().sent();
+                        inFlightMemory.release(bytes);
+                        if (inFlightCount.decrementAndGet() == 0) {
+                            listener().onWritable();
                         }
                     }
-                    answered(tag, routed, refusing, again != null);
+                    onPublishCompleted(tag, routed, refusingQueues, retry != null);
                 }));
     }
 
     /** One message may always go: its source has drawn its memory. */
     @Override
     public boolean isWritable() {
-        return underWay.get() == 0 || unanswered.fits(lastBytes);
+        return inFlightCount.get() == 0 || inFlightMemory.fits(lastMessageBytes);
     }
 
     @Override
@@ -170,17 +172,19 @@ final class LocalTarget implements Target {
         return false;
     }
 
-    private RoutedMessage destinations(long tag, Message message) throws BridgeException {
-        QueueHandle only = plan.to().isKeepingOrigin() ? handle : null;
-        RoutedMessage routed = admit(message, only);
-        return routed.receivers() == 0 && listener().hasNewDefinitions(tag) ? admit(message, only) : routed;
+    private RoutedMessage route(long tag, Message message) throws BridgeException {
+        QueueHandle fixedQueue = plan.target().keepsOrigin() ? handle : null;
+        RoutedMessage routed = admit(message, fixedQueue);
+        return routed.destinationCount() == 0 && listener().refreshDefinitionsFor(tag)
+                ? admit(message, fixedQueue)
+                : routed;
     }
 
     /** Blocks the bridge's thread while this node's definitions may be stale. */
-    private RoutedMessage admit(Message message, @Nullable QueueHandle only) throws BridgeException {
+    private RoutedMessage admit(Message message, @Nullable QueueHandle fixedQueue) throws BridgeException {
         while (true) {
             try {
-                return only == null ? path().admit(message) : path().admit(message, only);
+                return fixedQueue == null ? path().admit(message) : path().admit(message, fixedQueue);
             } catch (StaleDefinitionsException e) {
                 LocalBroker.await(path().whenCurrent());
             }
@@ -188,44 +192,44 @@ final class LocalTarget implements Target {
     }
 
     @Override
-    public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
+    public CompletionStage<QueueDemand> queryDemand(Runnable consumersGoneCallback) {
         QueueHandle queue = handle;
         return queue == null
                 ? CompletableFuture.failedFuture(new IllegalStateException("no queue"))
-                : queue.demand(whenConsumersLeave);
+                : queue.demand(consumersGoneCallback);
     }
 
     /** Runs on the event loop until the alarm has ended. */
-    private void checkAlarm() {
+    private void pollAlarm() {
         if (isClosed) {
             return;
         }
-        if (path().blockedBy() != null) {
-            broker.executor().schedule(this::checkAlarm, ALARM_CHECK_NANOS);
+        if (path().blockedReason() != null) {
+            broker.executor().schedule(this::pollAlarm, ALARM_CHECK_NANOS);
         } else {
             isBlocked = false;
-            listener().blocked(false);
+            listener().onBlockedChanged(false);
         }
     }
 
-    private void answered(long tag, RoutedMessage routed, List<QueueHandle> refusing, boolean isRetry) {
-        String only = plan.to().queue();
+    private void onPublishCompleted(long tag, RoutedMessage routed, List<QueueHandle> refusingQueues, boolean isRetry) {
+        String targetQueue = plan.target().queue();
         // A deleted queue confirms what it drops. A held message is then routed again, like those behind it.
-        List<QueueHandle> failed = isRetry && only == null
+        List<QueueHandle> failedQueues = isRetry && targetQueue == null
                 ? routed.queues().stream()
-                        .filter(each -> each.isDeleted() || refusing.contains(each))
+                        .filter(handle -> handle.isDeleted() || refusingQueues.contains(handle))
                         .toList()
-                : refusing;
-        if (!failed.isEmpty()) {
-            refused.put(tag, new RoutedMessage(routed.message(), failed));
-            String queue = failed.get(0).name().value();
-            listener().refused(List.of(tag), "queue '" + queue + "' is full, or has no leader", true);
-        } else if (only != null
+                : refusingQueues;
+        if (!failedQueues.isEmpty()) {
+            pendingRetries.put(tag, new RoutedMessage(routed.message(), failedQueues));
+            String queue = failedQueues.get(0).name().value();
+            listener().onRefused(List.of(tag), "queue '" + queue + "' is full, or has no leader", true);
+        } else if (targetQueue != null
                 && !routed.queues().isEmpty()
                 && routed.queues().get(0).isDeleted()) {
-            listener().ended("destination queue '" + only + "' no longer exists");
+            listener().onFailure("destination queue '" + targetQueue + "' no longer exists");
         } else {
-            listener().confirmed(List.of(tag));
+            listener().onConfirmed(List.of(tag));
         }
     }
 

@@ -17,28 +17,28 @@ import java.util.Map;
 /** Declarations in a vhost of this cluster, with the permissions of a user. */
 final class LocalTopology implements Topology {
     private final VirtualHost vhost;
-    private final PermissionChecker rights;
+    private final PermissionChecker checker;
     private final String owner;
 
     /** @param owner of exclusive queues */
-    LocalTopology(VirtualHost vhost, PermissionChecker rights, String owner) {
+    LocalTopology(VirtualHost vhost, PermissionChecker checker, String owner) {
         this.vhost = vhost;
-        this.rights = rights;
+        this.checker = checker;
         this.owner = owner;
     }
 
-    private QueueName queue(String name) {
+    private QueueName queueName(String name) {
         return new QueueName(vhost.name(), name);
     }
 
-    private ExchangeName exchange(String name) {
+    private ExchangeName exchangeName(String name) {
         return new ExchangeName(vhost.name(), name);
     }
 
     /** A check of permissions comes first, and its refusal is the reason of the failure. */
-    private static void check(Runnable permission) throws BridgeException {
+    private static void checkPermission(Runnable permissionCheck) throws BridgeException {
         try {
-            permission.run();
+            permissionCheck.run();
         } catch (AccessRefusedException e) {
             throw new BridgeException(String.valueOf(e.getMessage()));
         }
@@ -50,30 +50,31 @@ final class LocalTopology implements Topology {
             return true;
         }
         try {
-            LocalBroker.await(vhost.inspectQueue(name, ""));
+            LocalBroker.await(vhost.declareQueuePassive(name, ""));
             return true;
-        } catch (BridgeException missing) {
+        } catch (BridgeException notFound) {
             return false;
         }
     }
 
     @Override
-    public void declareIfMissing(SourceSpec.Queue wanted) throws BridgeException {
-        if (!hasQueue(wanted.name())) {
+    public void declareIfMissing(SourceSpec.Queue spec) throws BridgeException {
+        if (!hasQueue(spec.name())) {
             declare(new QueueDeclaration(
-                    wanted.name(), false, wanted.isDurable(), false, wanted.isAutoDelete(), wanted.arguments()));
+                    spec.name(), false, spec.isDurable(), false, spec.isAutoDelete(), spec.arguments()));
         }
     }
 
     /** A dead-letter exchange among the arguments takes permissions, too. */
     private void declare(QueueDeclaration declaration) throws BridgeException {
         AccessRefusedException[] refusal = new AccessRefusedException[1];
-        check(() -> refusal[0] = rights.declareQueue(queue(declaration.name()), declaration.arguments()));
+        checkPermission(
+                () -> refusal[0] = checker.checkDeclareQueue(queueName(declaration.name()), declaration.arguments()));
         LocalBroker.await(vhost.declareQueue(declaration, declaration.isExclusive() ? owner : "", refusal[0]));
     }
 
     @Override
-    public String declareOwnQueue(Map<String, Object> arguments) throws BridgeException {
+    public String declareExclusiveQueue(Map<String, Object> arguments) throws BridgeException {
         String name = vhost.generateName("amq.gen");
         declare(new QueueDeclaration(name, true, false, true, false, arguments));
         return name;
@@ -82,57 +83,57 @@ final class LocalTopology implements Topology {
     @Override
     public boolean hasExchange(String name) {
         try {
-            LocalBroker.await(vhost.inspectExchange(name));
+            LocalBroker.await(vhost.declareExchangePassive(name));
             return true;
-        } catch (BridgeException missing) {
+        } catch (BridgeException notFound) {
             return false;
         }
     }
 
     @Override
-    public void declareExchange(ExchangeSpec wanted) throws BridgeException {
+    public void declareExchange(ExchangeSpec spec) throws BridgeException {
         AccessRefusedException[] refusal = new AccessRefusedException[1];
-        check(() -> refusal[0] = rights.declareExchange(exchange(wanted.name()), wanted.arguments()));
+        checkPermission(() -> refusal[0] = checker.checkDeclareExchange(exchangeName(spec.name()), spec.arguments()));
         LocalBroker.await(vhost.declareExchange(
                 new ExchangeDefinition(
-                        exchange(wanted.name()),
-                        wanted.type(),
-                        wanted.isDurable(),
-                        wanted.isAutoDelete(),
-                        wanted.isInternal(),
-                        wanted.arguments()),
+                        exchangeName(spec.name()),
+                        spec.type(),
+                        spec.isDurable(),
+                        spec.isAutoDelete(),
+                        spec.isInternal(),
+                        spec.arguments()),
                 refusal[0]));
     }
 
     @Override
     public void bindQueue(String name, String exchange, UpstreamBinding binding) throws BridgeException {
-        check(() -> rights.bind(queue(name), exchange(exchange), binding.key()));
+        checkPermission(() -> checker.checkBind(queueName(name), exchangeName(exchange), binding.key()));
         LocalBroker.await(vhost.bindQueue(name, exchange, binding.key(), binding.arguments(), owner));
     }
 
     @Override
     public void bindExchange(String destination, String source, UpstreamBinding binding) throws BridgeException {
-        check(() -> rights.bind(exchange(destination), exchange(source), binding.key()));
+        checkPermission(() -> checker.checkBind(exchangeName(destination), exchangeName(source), binding.key()));
         LocalBroker.await(vhost.bindExchange(destination, source, binding.key(), binding.arguments()));
     }
 
     @Override
     public void unbindExchange(String destination, String source, UpstreamBinding binding) throws BridgeException {
-        check(() -> rights.bind(exchange(destination), exchange(source), binding.key()));
+        checkPermission(() -> checker.checkBind(exchangeName(destination), exchangeName(source), binding.key()));
         LocalBroker.await(vhost.unbindExchange(destination, source, binding.key(), binding.arguments()));
     }
 
     @Override
     public void deleteExchange(String name) throws BridgeException {
         if (hasExchange(name)) {
-            check(() -> rights.deleteExchange(exchange(name)));
+            checkPermission(() -> checker.checkDeleteExchange(exchangeName(name)));
             LocalBroker.await(vhost.deleteExchange(name, false));
         }
     }
 
     @Override
     public void deleteQueue(String name) throws BridgeException {
-        check(() -> rights.deleteQueue(queue(name)));
+        checkPermission(() -> checker.checkDeleteQueue(queueName(name)));
         LocalBroker.await(vhost.deleteQueue(name, false, false, ""));
     }
 }

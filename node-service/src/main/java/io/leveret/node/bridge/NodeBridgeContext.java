@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The ends of one bridge, in this cluster or at another broker.
  *
  *
- * @param counter of the messages that all bridges of this node have moved
+ * @param transferCounter of the messages that all bridges of this node have moved
  */
 record NodeBridgeContext(
         LocalBroker broker,
@@ -31,12 +31,12 @@ record NodeBridgeContext(
         MessagePool memory,
         Spool spool,
         Definitions definitions,
-        RemoteDefinitionsImporter followed,
+        RemoteDefinitionsImporter definitionsImporter,
         Randomness randomness,
-        LongAdder counter)
+        LongAdder transferCounter)
         implements BridgeContext {
     @Override
-    public Source source(BridgePlan plan, BrokerAddress address) {
+    public Source createSource(BridgePlan plan, BrokerAddress address) {
         return address.isLocal()
                 ? new LocalSource(broker, memory, plan, address, suffix -> bindings(plan, suffix))
                 : new RemoteSource(connections, memory, spool, plan, address, suffix -> bindings(plan, suffix));
@@ -47,49 +47,50 @@ record NodeBridgeContext(
     }
 
     @Override
-    public Target target(BridgePlan plan, BrokerAddress address) {
+    public Target createTarget(BridgePlan plan, BrokerAddress address) {
         return address.isLocal()
                 ? new LocalTarget(broker, memory, plan, address)
                 : new RemoteTarget(connections, plan, address);
     }
 
     @Override
-    public void deleteCopy(BridgePlan plan, SourceSpec.FederatedExchange copy, BrokerAddress address)
+    public void deleteUpstreamQueue(BridgePlan plan, SourceSpec.FederatedExchange federated, BrokerAddress address)
             throws BridgeException {
         if (address.isLocal()) {
-            Topology topology = new LocalTopology(broker.vhost(address.localVhost()), broker.rights(plan.reader()), "");
-            new UpstreamBindingSync(topology, copy, suffix -> Set.of()).delete();
+            Topology topology =
+                    new LocalTopology(broker.vhost(address.localVhost()), broker.checkerFor(plan.sourceUser()), "");
+            new UpstreamBindingSync(topology, federated, suffix -> Set.of()).delete();
             return;
         }
-        try (RemoteConnections.Lease lease = connections.open(address, plan.connectionName())) {
-            new UpstreamBindingSync(new RemoteTopology(lease.connection()), copy, suffix -> Set.of()).delete();
+        try (RemoteConnections.Lease lease = connections.acquire(address, plan.connectionName())) {
+            new UpstreamBindingSync(new RemoteTopology(lease.connection()), federated, suffix -> Set.of()).delete();
         }
     }
 
     @Override
-    public @Nullable String followDefinitions(BridgePlan plan) {
-        ApiAddress api = plan.definitions();
-        String vhost = plan.from().addresses().get(0).vhostName();
-        return api == null ? null : followed.follow(api, new VhostName(vhost));
+    public @Nullable String importDefinitions(BridgePlan plan) {
+        ApiAddress api = plan.definitionsApi();
+        String vhost = plan.source().addresses().get(0).vhostName();
+        return api == null ? null : definitionsImporter.importDefinitions(api, new VhostName(vhost));
     }
 
     @Override
-    public @Nullable String refusal(BridgePlan plan) {
-        return new BridgePermissions(broker.permissions()).refusal(plan);
+    public @Nullable String refusalReason(BridgePlan plan) {
+        return new BridgePermissions(broker.permissions()).refusalReason(plan);
     }
 
     @Override
     public List<BrokerAddress> shuffled(List<BrokerAddress> addresses) {
-        List<BrokerAddress> order = new ArrayList<>(addresses);
-        for (int i = order.size(); i > 1; i--) {
-            Collections.swap(order, i - 1, (int) randomness.below(i));
+        List<BrokerAddress> shuffled = new ArrayList<>(addresses);
+        for (int i = shuffled.size(); i > 1; i--) {
+            Collections.swap(shuffled, i - 1, (int) randomness.nextLongBelow(i));
         }
-        return order;
+        return shuffled;
     }
 
     @Override
-    public void moved(int count) {
-        counter.add(count);
+    public void recordTransferred(int count) {
+        transferCounter.add(count);
     }
 
     @Override

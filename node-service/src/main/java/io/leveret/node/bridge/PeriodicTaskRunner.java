@@ -15,63 +15,63 @@ import org.slf4j.LoggerFactory;
 /** Repeats blocking work, with pauses that are long beside its duration. Any thread. */
 public final class PeriodicTaskRunner {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicTaskRunner.class);
-    private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
-    private static final int PAUSE_PER_WORK = 4;
+    private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int PAUSE_FACTOR = 4;
 
     private final SerialExecutor timers;
     private final NodeClock clock;
-    private final BlockingThread thread = new BlockingThread("bridge-rounds", this::broken);
-    private volatile Supplier<List<String>> work = List::of;
-    private volatile List<String> faults = List.of();
-    private volatile long due;
-    private final AtomicBoolean isBusy = new AtomicBoolean();
+    private final BlockingThread thread = new BlockingThread("bridge-rounds", this::onUncaughtException);
+    private volatile Supplier<List<String>> task = List::of;
+    private volatile List<String> errors = List.of();
+    private volatile long nextRunNanos;
+    private final AtomicBoolean isRunning = new AtomicBoolean();
 
     PeriodicTaskRunner(SerialExecutor timers, NodeClock clock) {
         this.timers = timers;
         this.clock = clock;
-        this.due = clock.nanoTime();
+        this.nextRunNanos = clock.nanoTime();
     }
 
-    /** @param round returns what it could not do, one sentence each */
-    public void repeat(Supplier<List<String>> round) {
-        work = round;
+    /** @param newTask returns what it could not do, one sentence each */
+    public void setTask(Supplier<List<String>> newTask) {
+        task = newTask;
     }
 
-    /** @param isWanted asked on the executor of the timers before each round */
-    void start(BooleanSupplier isWanted) {
+    /** @param isEnabled asked on the executor of the timers before each round */
+    void start(BooleanSupplier isEnabled) {
         timers.schedule(
                 () -> {
-                    if (!isWanted.getAsBoolean()) {
-                        faults = List.of();
-                    } else if (clock.nanoTime() - due >= 0 && isBusy.compareAndSet(false, true)) {
+                    if (!isEnabled.getAsBoolean()) {
+                        errors = List.of();
+                    } else if (clock.nanoTime() - nextRunNanos >= 0 && isRunning.compareAndSet(false, true)) {
                         thread.execute(() -> {
                             runNow();
-                            isBusy.set(false);
+                            isRunning.set(false);
                         });
                     }
-                    start(isWanted);
+                    start(isEnabled);
                 },
-                PAUSE_NANOS_MIN);
+                MIN_PAUSE_NANOS);
     }
 
     /** Runs a round on the calling thread, after the one that is under way. */
     public synchronized List<String> runNow() {
-        long begin = clock.nanoTime();
-        faults = work.get();
-        long end = clock.nanoTime();
-        due = end + PAUSE_PER_WORK * (end - begin);
-        return faults;
+        long startNanos = clock.nanoTime();
+        errors = task.get();
+        long endNanos = clock.nanoTime();
+        nextRunNanos = endNanos + PAUSE_FACTOR * (endNanos - startNanos);
+        return errors;
     }
 
     /** What the last round could not do. */
-    public List<String> faults() {
-        return faults;
+    public List<String> errors() {
+        return errors;
     }
 
-    private void broken(Throwable cause) {
+    private void onUncaughtException(Throwable cause) {
         LOG.error("migration: definition sync failed unexpectedly", cause);
-        faults = List.of(FaultIsolation.reason(cause));
-        isBusy.set(false);
+        errors = List.of(FaultIsolation.describe(cause));
+        isRunning.set(false);
     }
 
     void close() {

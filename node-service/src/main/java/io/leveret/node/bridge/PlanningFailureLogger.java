@@ -11,25 +11,26 @@ final class PlanningFailureLogger {
     private static final Logger LOG = LoggerFactory.getLogger(PlanningFailureLogger.class);
 
     /** One invalid definition can concern every queue. */
-    private static final int LINES_MAX = 10;
+    private static final int MAX_LOGGED_FAILURES = 10;
 
     /** The reasons of the last plans. */
-    private Map<Plans.Subject, String> known = Map.of();
+    private Map<Plans.Subject, String> previousReasons = Map.of();
 
-    void note(Plans plans) {
-        Map<Plans.Subject, String> now = new HashMap<>();
-        int fresh = 0;
-        for (Plans.Failure each : plans.failures()) {
-            now.put(each.subject(), each.reason());
-            if (!each.reason().equals(known.get(each.subject())) && ++fresh <= LINES_MAX) {
+    void logNewFailures(Plans plans) {
+        Map<Plans.Subject, String> currentReasons = new HashMap<>();
+        int newFailures = 0;
+        for (Plans.Failure failure : plans.failures()) {
+            currentReasons.put(failure.subject(), failure.reason());
+            if (!failure.reason().equals(previousReasons.get(failure.subject()))
+                    && ++newFailures <= MAX_LOGGED_FAILURES) {
                 LOG.atError()
-                        .setCause(each.cause())
-                        .log("{} cannot run: {}", each.subject().shown(), each.reason());
+                        .setCause(failure.cause())
+                        .log("{} cannot run: {}", failure.subject().displayName(), failure.reason());
             }
         }
-        if (fresh > LINES_MAX) {
-            LOG.error("{} more shovels or links cannot run: see their status", fresh - LINES_MAX);
+        if (newFailures > MAX_LOGGED_FAILURES) {
+            LOG.error("{} more shovels or links cannot run: see their status", newFailures - MAX_LOGGED_FAILURES);
         }
-        known = now;
+        previousReasons = currentReasons;
     }
 }

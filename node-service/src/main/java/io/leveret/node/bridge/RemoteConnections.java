@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteConnections {
     /** Each end has a channel, and another one for a moment when it declares something. */
-    private static final int CHANNELS_PER_END = 2;
+    private static final int CHANNELS_PER_LEASE = 2;
 
-    private final int messageBytesMax;
+    private final int maxMessageBytes;
     private final NodeClock clock;
-    private final Map<Key, List<SharedConnection>> open = new HashMap<>();
+    private final Map<Key, List<SharedConnection>> connectionsByKey = new HashMap<>();
 
-    RemoteConnections(int messageBytesMax, NodeClock clock) {
-        this.messageBytesMax = messageBytesMax;
+    RemoteConnections(int maxMessageBytes, NodeClock clock) {
+        this.maxMessageBytes = maxMessageBytes;
         this.clock = clock;
     }
 
@@ -37,15 +37,15 @@ public final class RemoteConnections {
     /** By this, another broker's list of connections can be told from this node's own. */
     public record Endpoint(String vhost, String user, int port) {}
 
-    /** A connection that is open, or is being opened by the first that wants it. Guarded by {@link #open}. */
+    /** A connection that is open, or is being opened by the first that wants it. Guarded by {@link #acquire}. */
     private static final class SharedConnection {
         final Key key;
         final ClientSettings settings;
         final CompletableFuture<ClientConnection> connection = new CompletableFuture<>();
         /** The ends that use it, or wait for it. */
-        int sharers;
+        int referenceCount;
 
-        int admitted;
+        int leaseCount;
 
         SharedConnection(Key key, ClientSettings settings) {
             this.key = key;
@@ -53,16 +53,16 @@ public final class RemoteConnections {
         }
 
         @Nullable
-        ClientConnection opened() {
+        ClientConnection connectionOrNull() {
             return connection.isCompletedExceptionally() ? null : connection.getNow(null);
         }
 
         /** The limit of channels is known only after the handshake. */
-        boolean mayHaveRoom() {
-            ClientConnection opened = opened();
-            return opened == null
+        boolean mayHaveCapacity() {
+            ClientConnection established = connectionOrNull();
+            return established == null
                     ? !connection.isDone()
-                    : opened.isOpen() && admitted < Math.max(1, opened.channelMax() / CHANNELS_PER_END);
+                    : established.isOpen() && leaseCount < Math.max(1, established.maxChannel() / CHANNELS_PER_LEASE);
         }
     }
 
@@ -83,50 +83,50 @@ public final class RemoteConnections {
         /** Closes the connection if nobody shares it. The channels must be closed before. */
         @Override
         public void close() {
-            synchronized (open) {
-                shared.admitted--;
+            synchronized (connectionsByKey) {
+                shared.leaseCount--;
             }
-            leave(shared);
+            release(shared);
         }
     }
 
     /** @param name what the other broker shows as the name of the connection */
-    Lease open(BrokerAddress address, String name) throws BridgeException {
+    Lease acquire(BrokerAddress address, String name) throws BridgeException {
         Key key = new Key(address, name);
         while (true) {
-            SharedConnection shared = join(key);
+            SharedConnection shared = retain(key);
             try {
                 ClientConnection connection = await(shared.connection);
-                synchronized (open) {
+                synchronized (connectionsByKey) {
                     // A connection that has broken is not tried again here: its channels say why.
-                    if (shared.mayHaveRoom() || !connection.isOpen()) {
-                        shared.admitted++;
+                    if (shared.mayHaveCapacity() || !connection.isOpen()) {
+                        shared.leaseCount++;
                         return new Lease(shared, connection);
                     }
                 }
             } catch (BridgeException e) {
-                leave(shared);
+                release(shared);
                 throw e;
             }
-            leave(shared);
+            release(shared);
         }
     }
 
-    private SharedConnection join(Key key) throws BridgeException {
+    private SharedConnection retain(Key key) throws BridgeException {
         SharedConnection shared = new SharedConnection(key, settings(key.address()));
-        synchronized (open) {
-            List<SharedConnection> known = open.computeIfAbsent(key, first -> new ArrayList<>());
-            for (SharedConnection each : known) {
-                if (each.mayHaveRoom()) {
-                    each.sharers++;
-                    return each;
+        synchronized (connectionsByKey) {
+            List<SharedConnection> candidates = connectionsByKey.computeIfAbsent(key, ignored -> new ArrayList<>());
+            for (SharedConnection connection : candidates) {
+                if (connection.mayHaveCapacity()) {
+                    connection.referenceCount++;
+                    return connection;
                 }
             }
-            shared.sharers++;
-            known.add(shared);
+            shared.referenceCount++;
+            candidates.add(shared);
         }
         try {
-            shared.connection.complete(ClientConnection.open(shared.settings, key.name(), messageBytesMax, clock));
+            shared.connection.complete(ClientConnection.open(shared.settings, key.name(), maxMessageBytes, clock));
         } catch (ClientException e) {
             shared.connection.completeExceptionally(e);
         } finally {
@@ -150,35 +150,42 @@ public final class RemoteConnections {
             return connection.get();
         } catch (ExecutionException e) {
             throw new BridgeException(
-                    e.getCause() instanceof ClientException known ? known.reason() : String.valueOf(e.getMessage()));
+                    e.getCause() instanceof ClientException clientError
+                            ? clientError.reason()
+                            : String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             throw new BridgeException("this node is stopping");
         }
     }
 
-    private void leave(SharedConnection shared) {
-        synchronized (open) {
-            if (--shared.sharers > 0) {
+    private void release(SharedConnection shared) {
+        synchronized (connectionsByKey) {
+            if (--shared.referenceCount > 0) {
                 return;
             }
-            open.computeIfPresent(shared.key, (key, known) -> known.remove(shared) && known.isEmpty() ? null : known);
+            connectionsByKey.computeIfPresent(
+                    shared.key,
+                    (key, candidates) -> candidates.remove(shared) && candidates.isEmpty() ? null : candidates);
         }
-        ClientConnection unused = shared.opened();
+        ClientConnection unused = shared.connectionOrNull();
         if (unused != null) {
             unused.close();
         }
     }
 
     /** The open connections whose names begin with this. */
-    public List<Endpoint> endpoints(String name) {
+    public List<Endpoint> endpoints(String namePrefix) {
         List<Endpoint> endpoints = new ArrayList<>();
-        synchronized (open) {
-            for (SharedConnection each :
-                    open.values().stream().flatMap(List::stream).toList()) {
-                ClientConnection opened = each.opened();
-                if (opened != null && opened.isOpen() && each.key.name().startsWith(name)) {
-                    endpoints.add(new Endpoint(each.settings.vhost(), each.settings.user(), opened.localPort()));
+        synchronized (connectionsByKey) {
+            for (SharedConnection connection :
+                    connectionsByKey.values().stream().flatMap(List::stream).toList()) {
+                ClientConnection established = connection.connectionOrNull();
+                if (established != null
+                        && established.isOpen()
+                        && connection.key.name().startsWith(namePrefix)) {
+                    endpoints.add(new Endpoint(
+                            connection.settings.vhost(), connection.settings.user(), established.localPort()));
                 }
             }
         }

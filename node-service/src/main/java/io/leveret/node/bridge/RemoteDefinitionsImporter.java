@@ -13,5 +13,5 @@ public interface RemoteDefinitionsImporter {
      * @return why that failed; null when all is here
      */
     @Nullable
-    String follow(ApiAddress api, VhostName vhost);
+    String importDefinitions(ApiAddress api, VhostName vhost);
 }

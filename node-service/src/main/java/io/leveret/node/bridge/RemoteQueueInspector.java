@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
 /** Asks the queues of another broker for their lengths by AMQP, which needs no statistics there. Blocks. One thread. */
 public final class RemoteQueueInspector implements AutoCloseable {
     /** Requests that are under way together. A refusal closes the channel, and those after it are sent again. */
-    private static final int AT_ONCE = 100;
+    private static final int BATCH_SIZE = 100;
 
     /**
      * @param ready without unacknowledged messages; null when it is unknown
-     * @param fault why it is unknown
+     * @param error why it is unknown
      */
     public record QueueLength(
-            @Nullable Long ready, int consumers, @Nullable String fault) {
+            @Nullable Long ready, int consumers, @Nullable String error) {
         private static final QueueLength EMPTY = new QueueLength(0L, 0, null);
 
-        public static QueueLength unknown(String fault) {
-            return new QueueLength(null, 0, fault);
+        public static QueueLength unknown(String error) {
+            return new QueueLength(null, 0, error);
         }
     }
 
@@ -41,20 +41,21 @@ public final class RemoteQueueInspector implements AutoCloseable {
     }
 
     /** Connects to the first address that answers. */
-    public static RemoteQueueInspector open(RemoteConnections connections, List<BrokerAddress> addresses, String name)
+    public static RemoteQueueInspector open(
+            RemoteConnections connections, List<BrokerAddress> addresses, String connectionName)
             throws BridgeException {
-        BridgeException last = new BridgeException("no URI is configured");
-        for (BrokerAddress each : addresses) {
+        BridgeException lastFailure = new BridgeException("no URI is configured");
+        for (BrokerAddress address : addresses) {
             try {
-                return new RemoteQueueInspector(connections.open(each, name));
+                return new RemoteQueueInspector(connections.acquire(address, connectionName));
             } catch (BridgeException e) {
-                last = new BridgeException(each + ": " + e.getMessage());
+                lastFailure = new BridgeException(address + ": " + e.getMessage());
             }
         }
-        throw last;
+        throw lastFailure;
     }
 
-    private ClientChannel channel() throws ClientException {
+    private ClientChannel ensureChannel() throws ClientException {
         if (channel == null || !channel.isOpen()) {
             channel = lease.connection().openChannel(ChannelListener.NONE);
         }
@@ -64,22 +65,23 @@ public final class RemoteQueueInspector implements AutoCloseable {
     /** The lengths of these queues. One that does not answer has an unknown length. */
     public Map<String, QueueLength> lengths(List<String> queues) throws BridgeException {
         Map<String, QueueLength> lengths = new HashMap<>();
-        for (int at = 0; at < queues.size(); ) {
-            ClientChannel open;
+        for (int index = 0; index < queues.size(); ) {
+            ClientChannel openChannel;
             try {
-                open = channel();
+                openChannel = ensureChannel();
             } catch (ClientException e) {
                 throw new BridgeException(e.reason());
             }
-            List<CompletableFuture<Method>> asked = queues.subList(at, Math.min(queues.size(), at + AT_ONCE)).stream()
-                    .map(each -> open.ask(RemoteTopology.inspect(each)))
-                    .toList();
-            for (CompletableFuture<Method> each : asked) {
-                String queue = queues.get(at++);
+            List<CompletableFuture<Method>> responses =
+                    queues.subList(index, Math.min(queues.size(), index + BATCH_SIZE)).stream()
+                            .map(each -> openChannel.sendRequest(RemoteTopology.passiveDeclare(each)))
+                            .toList();
+            for (CompletableFuture<Method> future : responses) {
+                String queue = queues.get(index++);
                 try {
-                    QueueMethod.DeclareOk answer = (QueueMethod.DeclareOk) open.answer(each);
-                    long ready = Integer.toUnsignedLong(answer.messageCount());
-                    lengths.put(queue, new QueueLength(ready, answer.consumerCount(), null));
+                    QueueMethod.DeclareOk declareOk = (QueueMethod.DeclareOk) openChannel.awaitResponse(future);
+                    long ready = Integer.toUnsignedLong(declareOk.messageCount());
+                    lengths.put(queue, new QueueLength(ready, declareOk.consumerCount(), null));
                 } catch (ClientException e) {
                     lengths.put(queue, QueueLength.unknown(e.reason()));
                     break;
@@ -95,15 +97,15 @@ public final class RemoteQueueInspector implements AutoCloseable {
      */
     public QueueLength confirmEmpty(String queue) {
         try {
-            ClientChannel open = channel();
-            if (open.call(new BasicMethod.Get(queue, false)) instanceof BasicMethod.GetOk got) {
-                open.close();
-                return new QueueLength(1 + Integer.toUnsignedLong(got.messageCount()), 0, null);
+            ClientChannel openChannel = ensureChannel();
+            if (openChannel.call(new BasicMethod.Get(queue, false)) instanceof BasicMethod.GetOk getOk) {
+                openChannel.close();
+                return new QueueLength(1 + Integer.toUnsignedLong(getOk.messageCount()), 0, null);
             }
             return QueueLength.EMPTY;
         } catch (ClientException e) {
             // A queue with a single active consumer has no basic.get. To say so, it must have a leader.
-            return e.is(ReplyCode.RESOURCE_LOCKED) ? QueueLength.EMPTY : QueueLength.unknown(e.reason());
+            return e.hasReplyCode(ReplyCode.RESOURCE_LOCKED) ? QueueLength.EMPTY : QueueLength.unknown(e.reason());
         }
     }
 

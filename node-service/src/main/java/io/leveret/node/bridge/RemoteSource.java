@@ -27,10 +27,10 @@ final class RemoteSource implements Source {
     private final Function<String, Set<UpstreamBinding>> bindings;
     private final MessagePool memory;
     private final Spool spool;
-    private final AdaptivePrefetch sizes;
+    private final AdaptivePrefetch adaptivePrefetch;
     private int prefetch;
 
-    private @Nullable DeliveryReceiver intake;
+    private @Nullable DeliveryReceiver receiver;
     private RemoteConnections.@Nullable Lease lease;
     private @Nullable ClientChannel channel;
     private @Nullable Listener listener;
@@ -51,25 +51,26 @@ final class RemoteSource implements Source {
         this.bindings = bindings;
         this.memory = memory;
         this.spool = spool;
-        int most = plan.from().prefetch();
-        this.sizes = new AdaptivePrefetch(most);
-        this.prefetch = mayReplaceConsumer(plan) ? Math.min(most, AdaptivePrefetch.FIRST) : most;
+        int maxPrefetch = plan.source().prefetch();
+        this.adaptivePrefetch = new AdaptivePrefetch(maxPrefetch);
+        this.prefetch =
+                mayReplaceConsumer(plan) ? Math.min(maxPrefetch, AdaptivePrefetch.INITIAL_PREFETCH) : maxPrefetch;
     }
 
     @Override
-    public OpenResult open(Listener hears, boolean isPaused) throws BridgeException {
-        listener = hears;
-        RemoteConnections.Lease opened = connections.open(address, plan.connectionName());
-        lease = opened;
+    public OpenResult open(Listener sourceListener, boolean isPaused) throws BridgeException {
+        listener = sourceListener;
+        RemoteConnections.Lease newLease = connections.acquire(address, plan.connectionName());
+        lease = newLease;
         try {
-            queue = SourceQueue.declare(new RemoteTopology(opened.connection()), plan, bindings);
-            intake = new DeliveryReceiver(hears, memory, spool);
-            channel = opened.connection().openChannel(new DeliveryListener(hears, intake));
-            long messages = waiting();
+            queue = SourceQueue.declare(new RemoteTopology(newLease.connection()), plan, bindings);
+            receiver = new DeliveryReceiver(sourceListener, memory, spool);
+            channel = newLease.connection().openChannel(new DeliveryListener(sourceListener, receiver));
+            long backlog = readyCount();
             if (!isPaused) {
                 consume();
             }
-            return new OpenResult(messages, opened.connection().clusterName());
+            return new OpenResult(backlog, newLease.connection().clusterName());
         } catch (ClientException e) {
             close();
             throw new BridgeException(e.reason());
@@ -80,18 +81,18 @@ final class RemoteSource implements Source {
     }
 
     @Override
-    public long waiting() throws BridgeException {
+    public long readyCount() throws BridgeException {
         try {
-            Method answer = channel().call(RemoteTopology.inspect(queue.name()));
-            return Integer.toUnsignedLong(((QueueMethod.DeclareOk) answer).messageCount());
+            Method response = channel().call(RemoteTopology.passiveDeclare(queue.name()));
+            return Integer.toUnsignedLong(((QueueMethod.DeclareOk) response).messageCount());
         } catch (ClientException e) {
             throw new BridgeException(e.reason());
         }
     }
 
     @Override
-    public int spooled() {
-        return intake == null ? 0 : intake.spooled();
+    public int spooledCount() {
+        return receiver == null ? 0 : receiver.spooledCount();
     }
 
     private ClientChannel channel() {
@@ -100,7 +101,7 @@ final class RemoteSource implements Source {
 
     private void consume() throws ClientException {
         channel().call(new BasicMethod.Qos(0, prefetch, false));
-        Method answer = channel()
+        Method response = channel()
                 .call(new BasicMethod.Consume(
                         queue.name(),
                         plan.consumerTag(),
@@ -108,8 +109,8 @@ final class RemoteSource implements Source {
                         false,
                         false,
                         false,
-                        RemoteTopology.table(plan.from().consumerArguments())));
-        consumerTag = ((BasicMethod.ConsumeOk) answer).consumerTag();
+                        RemoteTopology.toTable(plan.source().consumerArguments())));
+        consumerTag = ((BasicMethod.ConsumeOk) response).consumerTag();
     }
 
     private void cancel(String tag) throws ClientException {
@@ -117,35 +118,35 @@ final class RemoteSource implements Source {
     }
 
     private final class DeliveryListener implements ChannelListener {
-        private final Source.Listener hears;
-        private final DeliveryReceiver bodies;
+        private final Source.Listener sourceListener;
+        private final DeliveryReceiver deliveryReceiver;
 
-        DeliveryListener(Source.Listener hears, DeliveryReceiver bodies) {
-            this.hears = hears;
-            this.bodies = bodies;
+        DeliveryListener(Source.Listener sourceListener, DeliveryReceiver deliveryReceiver) {
+            this.sourceListener = sourceListener;
+            this.deliveryReceiver = deliveryReceiver;
         }
 
         @Override
-        public @Nullable BodySink receive(Delivery delivery, byte[] properties) {
-            sizes.seen(delivery.bodyBytes());
-            return bodies.receive(delivery, properties);
+        public @Nullable BodySink onDelivery(Delivery delivery, byte[] properties) {
+            adaptivePrefetch.recordSize(delivery.bodyBytes());
+            return deliveryReceiver.receive(delivery, properties);
         }
 
         @Override
-        public void skipped(long tag, String reason) {
-            hears.stuck(tag, reason);
+        public void onDeliverySkipped(long tag, String reason) {
+            sourceListener.onUndeliverable(tag, reason);
         }
 
         @Override
-        public void told(Method method) {
+        public void onNotification(Method method) {
             if (method instanceof BasicMethod.Cancel) {
-                hears.ended("the queue was deleted, or its node has stopped");
+                sourceListener.onFailure("the queue was deleted, or its node has stopped");
             }
         }
 
         @Override
-        public void ended(ClientException reason) {
-            hears.ended(reason.reason());
+        public void onChannelClosed(ClientException reason) {
+            sourceListener.onFailure(reason.reason());
         }
     }
 
@@ -155,7 +156,7 @@ final class RemoteSource implements Source {
     }
 
     /** A failure ends this source. */
-    private void attempt(Step step) {
+    private void runOrFail(Step step) {
         try {
             step.run();
         } catch (ClientException e) {
@@ -167,13 +168,13 @@ final class RemoteSource implements Source {
 
     private void fail(String reason) {
         if (listener != null) {
-            listener.ended(reason);
+            listener.onFailure(reason);
         }
     }
 
     @Override
-    public void pause(boolean isPaused) {
-        attempt(() -> {
+    public void setPaused(boolean isPaused) {
+        runOrFail(() -> {
             if (isPaused && consumerTag != null) {
                 cancel(consumerTag);
                 consumerTag = null;
@@ -185,21 +186,21 @@ final class RemoteSource implements Source {
 
     @Override
     public void acknowledge(long tag, boolean isMultiple) {
-        Objects.requireNonNull(intake).acknowledge(tag, isMultiple);
-        attempt(() -> {
+        Objects.requireNonNull(receiver).acknowledge(tag, isMultiple);
+        runOrFail(() -> {
             if (consumerTag != null && mayReplaceConsumer(plan)) {
-                fitPrefetch(consumerTag);
+                adjustPrefetch(consumerTag);
             }
             channel().acknowledge(tag, isMultiple);
         });
     }
 
     /** Only a new consumer gets a new prefetch. */
-    private void fitPrefetch(String last) throws ClientException {
-        int fitting = sizes.fitting(prefetch, memory.fairBytes(MessagePool.Use.BRIDGES));
-        if (fitting != prefetch) {
-            cancel(last);
-            prefetch = fitting;
+    private void adjustPrefetch(String currentTag) throws ClientException {
+        int newPrefetch = adaptivePrefetch.computePrefetch(prefetch, memory.fairShareBytes(MessagePool.Use.BRIDGES));
+        if (newPrefetch != prefetch) {
+            cancel(currentTag);
+            prefetch = newPrefetch;
             consume();
         }
     }
@@ -209,28 +210,28 @@ final class RemoteSource implements Source {
      * would be deleted, and a single active consumer would lose its turn. AMQP does not tell what somebody else's queue is.
      */
     private static boolean mayReplaceConsumer(BridgePlan plan) {
-        SourceSpec place = plan.from().place();
-        return place instanceof SourceSpec.FederatedExchange
-                || place instanceof SourceSpec.Exchange
-                || (place instanceof SourceSpec.Queue wanted && wanted.isOfCopies())
-                || (place instanceof SourceSpec.ExistingQueue existing
+        SourceSpec spec = plan.source().spec();
+        return spec instanceof SourceSpec.FederatedExchange
+                || spec instanceof SourceSpec.Exchange
+                || (spec instanceof SourceSpec.Queue queueSpec && queueSpec.isStandby())
+                || (spec instanceof SourceSpec.ExistingQueue existing
                         && !existing.isAutoDelete()
-                        && !Boolean.TRUE.equals(plan.to().queueArguments().get("x-single-active-consumer")));
+                        && !Boolean.TRUE.equals(plan.target().queueArguments().get("x-single-active-consumer")));
     }
 
     @Override
-    public void refresh() {
-        UpstreamBindingSync copy = queue.copy();
-        if (copy != null) {
-            attempt(copy::refresh);
+    public void refreshBindings() {
+        UpstreamBindingSync bindingSync = queue.bindingSync();
+        if (bindingSync != null) {
+            runOrFail(bindingSync::refresh);
         }
     }
 
     @Override
     public void close() {
         // First, because the connection may wait for room, and must be read for the channel to close.
-        if (intake != null) {
-            intake.close();
+        if (receiver != null) {
+            receiver.close();
         }
         if (channel != null) {
             channel.close();

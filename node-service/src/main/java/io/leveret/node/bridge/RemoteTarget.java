@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
 
 /** An exchange or a queue of another broker as the target of a bridge. */
 final class RemoteTarget implements Target {
-    private static final QueueDemand ALWAYS = new QueueDemand(0, 1, true);
+    private static final QueueDemand CONSTANT_DEMAND = new QueueDemand(0, 1, true);
 
     /** Without confirms, what waits for the socket has left its source. With them, the memory pool bounds it. */
-    private static final long UNSENT_BYTES_MAX = 64 << 10;
+    private static final long MAX_UNSENT_BYTES = 64 << 10;
 
     private final RemoteConnections connections;
     private final BridgePlan plan;
     private final BrokerAddress address;
     private RemoteConnections.@Nullable Lease lease;
-    private volatile @Nullable PublishChannel publishes;
+    private volatile @Nullable PublishChannel publishChannel;
 
     RemoteTarget(RemoteConnections connections, BridgePlan plan, BrokerAddress address) {
         this.connections = connections;
@@ -46,13 +46,13 @@ final class RemoteTarget implements Target {
     }
 
     @Override
-    public void open(Listener hears) throws BridgeException {
+    public void open(Listener listener) throws BridgeException {
         // RabbitMQ reads nothing from a blocked connection, not even acks. So publishers have their own.
-        RemoteConnections.Lease opened = connections.open(address, plan.connectionName() + " (publisher)");
-        lease = opened;
+        RemoteConnections.Lease newLease = connections.acquire(address, plan.connectionName() + " (publisher)");
+        lease = newLease;
         try {
-            declare(new RemoteTopology(opened.connection()));
-            publishes = new PublishChannel(opened.connection(), hears);
+            declare(new RemoteTopology(newLease.connection()));
+            publishChannel = new PublishChannel(newLease.connection(), listener);
         } catch (ClientException e) {
             close();
             throw new BridgeException(e.reason());
@@ -63,12 +63,12 @@ final class RemoteTarget implements Target {
     }
 
     private void declare(Topology topology) throws BridgeException {
-        plan.atTarget().declare(topology);
-        String queue = plan.to().queue();
-        String exchange = plan.to().exchange();
+        plan.targetDeclarations().declare(topology);
+        String queue = plan.target().queue();
+        String exchange = plan.target().exchange();
         if (queue != null) {
             topology.declareIfMissing(
-                    new SourceSpec.Queue(queue, true, false, plan.to().queueArguments()));
+                    new SourceSpec.Queue(queue, true, false, plan.target().queueArguments()));
         } else if (exchange != null && !exchange.isEmpty() && !topology.hasExchange(exchange)) {
             throw new BridgeException("exchange '" + exchange + "' not found");
         }
@@ -76,103 +76,104 @@ final class RemoteTarget implements Target {
 
     /** A channel and its unconfirmed publishes. */
     private final class PublishChannel implements ChannelListener {
-        private final Target.Listener hears;
+        private final Target.Listener listener;
         private final ClientChannel channel;
-        private final boolean isConfirming = plan.ackMode() == AckMode.ON_CONFIRM;
+        private final boolean usesConfirms = plan.ackMode() == AckMode.ON_CONFIRM;
         /** The tags at the source, by the numbers of the publishes. Guarded by this. */
         private final NavigableMap<Long, Long> unconfirmed = new TreeMap<>();
 
-        private long published;
-        private @Nullable String closedFor;
+        private long lastSequenceNumber;
+        private @Nullable String closeReason;
 
-        PublishChannel(ClientConnection connection, Target.Listener hears) throws ClientException {
-            this.hears = hears;
+        PublishChannel(ClientConnection connection, Target.Listener listener) throws ClientException {
+            this.listener = listener;
             this.channel = connection.openChannel(this);
-            if (isConfirming) {
+            if (usesConfirms) {
                 channel.call(new ConfirmMethod.Select(false));
             }
         }
 
         void publish(long tag, Message message) {
-            if (message.header().length > channel.propertyBytesMax()) {
+            if (message.header().length > channel.maxPropertyBytes()) {
                 // The other broker would close the connection, with all its channels.
-                hears.refused(List.of(tag), "the properties of a message exceed the remote broker's frame_max", false);
-            } else if (!isConfirming || note(tag)) {
+                listener.onRefused(
+                        List.of(tag), "the properties of a message exceed the remote broker's frame_max", false);
+            } else if (!usesConfirms || trackPublish(tag)) {
                 channel.publish(message);
             }
         }
 
         /** @return false if the channel has ended, and the publish is refused */
-        private synchronized boolean note(long tag) {
-            if (closedFor == null) {
-                unconfirmed.put(++published, tag);
+        private synchronized boolean trackPublish(long tag) {
+            if (closeReason == null) {
+                unconfirmed.put(++lastSequenceNumber, tag);
             } else {
-                hears.refused(List.of(tag), closedFor, false);
+                listener.onRefused(List.of(tag), closeReason, false);
             }
-            return closedFor == null;
+            return closeReason == null;
         }
 
-        private synchronized List<Long> answered(long number, boolean isMultiple) {
-            Map<Long, Long> part = unconfirmed.subMap(isMultiple ? 0 : number, true, number, true);
-            List<Long> tags = List.copyOf(part.values());
-            part.clear();
+        private synchronized List<Long> removeUnconfirmed(long sequenceNumber, boolean isMultiple) {
+            Map<Long, Long> range = unconfirmed.subMap(isMultiple ? 0 : sequenceNumber, true, sequenceNumber, true);
+            List<Long> tags = List.copyOf(range.values());
+            range.clear();
             return tags;
         }
 
         @Override
-        public void told(Method method) {
+        public void onNotification(Method method) {
             if (method instanceof BasicMethod.Ack ack) {
-                hears.confirmed(answered(ack.deliveryTag(), ack.isMultiple()));
+                listener.onConfirmed(removeUnconfirmed(ack.deliveryTag(), ack.isMultiple()));
             } else if (method instanceof BasicMethod.Nack nack) {
-                hears.refused(
-                        answered(nack.deliveryTag(), nack.isMultiple()),
+                listener.onRefused(
+                        removeUnconfirmed(nack.deliveryTag(), nack.isMultiple()),
                         "the remote broker nacked a message: a queue is full, or has no leader",
-                        plan.to().queue() != null);
+                        plan.target().queue() != null);
             } else if (method instanceof BasicMethod.Return) {
-                hears.unroutable();
+                listener.onUnroutable();
             }
         }
 
         @Override
-        public void sent() {
-            hears.sent();
+        public void onPublishesWritten() {
+            listener.onWritable();
         }
 
         @Override
-        public void blocked(boolean isBlocked) {
-            hears.blocked(isBlocked);
+        public void onBlockedChanged(boolean isBlocked) {
+            listener.onBlockedChanged(isBlocked);
         }
 
         /** A broker refuses a message that is too large, or not permitted, by closing the channel. */
         @Override
-        public synchronized void ended(ClientException reason) {
-            closedFor = reason.reason();
-            boolean isDeclaredByNextRun =
-                    reason.is(ReplyCode.NOT_FOUND) && !plan.atTarget().steps().isEmpty();
-            if (reason.isOfChannel() && !unconfirmed.isEmpty() && !isDeclaredByNextRun) {
+        public synchronized void onChannelClosed(ClientException reason) {
+            closeReason = reason.reason();
+            boolean isDeclaredByNextRun = reason.hasReplyCode(ReplyCode.NOT_FOUND)
+                    && !plan.targetDeclarations().steps().isEmpty();
+            if (reason.isChannelError() && !unconfirmed.isEmpty() && !isDeclaredByNextRun) {
                 // This channel no longer hears when an alarm ends.
-                hears.blocked(false);
-                hears.refused(answered(published, true), reason.reason(), false);
+                listener.onBlockedChanged(false);
+                listener.onRefused(removeUnconfirmed(lastSequenceNumber, true), reason.reason(), false);
             } else {
-                hears.ended(reason.reason());
+                listener.onFailure(reason.reason());
             }
         }
 
-        synchronized boolean hasEnded() {
-            return closedFor != null;
+        synchronized boolean isClosed() {
+            return closeReason != null;
         }
     }
 
     @Override
-    public void publish(long tag, Message message, boolean isRepeated) {
-        PublishChannel current = Objects.requireNonNull(publishes, "not open");
+    public void publish(long tag, Message message, boolean isPossibleDuplicate) {
+        PublishChannel current = Objects.requireNonNull(publishChannel, "not open");
         // Only a retry reopens the channel, so that later messages do not pass the refused ones.
-        if (isRepeated && current.hasEnded()) {
+        if (isPossibleDuplicate && current.isClosed()) {
             try {
-                current = new PublishChannel(Objects.requireNonNull(lease).connection(), current.hears);
-                publishes = current;
+                current = new PublishChannel(Objects.requireNonNull(lease).connection(), current.listener);
+                publishChannel = current;
             } catch (ClientException e) {
-                current.hears.ended(e.reason());
+                current.listener.onFailure(e.reason());
                 return;
             }
         }
@@ -181,7 +182,7 @@ final class RemoteTarget implements Target {
 
     @Override
     public boolean isWritable() {
-        return unsentBytes() < UNSENT_BYTES_MAX;
+        return unsentBytes() < MAX_UNSENT_BYTES;
     }
 
     @Override
@@ -190,32 +191,32 @@ final class RemoteTarget implements Target {
     }
 
     private long unsentBytes() {
-        PublishChannel current = publishes;
+        PublishChannel current = publishChannel;
         return current == null ? 0 : current.channel.unsentBytes();
     }
 
     /** The other broker does not say whether its consumers have room, so the number of consumers stands for it. */
     @Override
-    public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
-        PublishChannel current = publishes;
-        String queue = plan.to().queue();
+    public CompletionStage<QueueDemand> queryDemand(Runnable consumersGoneCallback) {
+        PublishChannel current = publishChannel;
+        String queue = plan.target().queue();
         if (current == null || queue == null) {
-            return CompletableFuture.completedFuture(ALWAYS);
+            return CompletableFuture.completedFuture(CONSTANT_DEMAND);
         }
-        return current.channel.ask(RemoteTopology.inspect(queue)).thenApply(answer -> {
-            QueueMethod.DeclareOk declared = (QueueMethod.DeclareOk) answer;
-            return new QueueDemand(declared.messageCount(), declared.consumerCount(), declared.consumerCount() > 0);
+        return current.channel.sendRequest(RemoteTopology.passiveDeclare(queue)).thenApply(response -> {
+            QueueMethod.DeclareOk declareOk = (QueueMethod.DeclareOk) response;
+            return new QueueDemand(declareOk.messageCount(), declareOk.consumerCount(), declareOk.consumerCount() > 0);
         });
     }
 
     @Override
     public void close() {
-        PublishChannel last = publishes;
-        publishes = null;
-        if (last != null && last.isConfirming) {
-            last.channel.abandon();
-        } else if (last != null) {
-            last.channel.close();
+        PublishChannel current = publishChannel;
+        publishChannel = null;
+        if (current != null && current.usesConfirms) {
+            current.channel.abandon();
+        } else if (current != null) {
+            current.channel.close();
         }
         if (lease != null) {
             lease.close();

@@ -33,21 +33,21 @@ final class RemoteTopology implements Topology {
         this.connection = connection;
     }
 
-    static Method inspect(String queue) {
-        return new QueueMethod.Declare(queue, true, false, false, false, false, table(Map.of()));
+    static Method passiveDeclare(String queue) {
+        return new QueueMethod.Declare(queue, true, false, false, false, false, toTable(Map.of()));
     }
 
     /** Whether the refusal says that an object does not exist. */
-    static boolean isAbsence(ClientException refusal) {
-        return refusal.is(ReplyCode.NOT_FOUND)
+    static boolean isNotFound(ClientException refusal) {
+        return refusal.hasReplyCode(ReplyCode.NOT_FOUND)
                 && !UNREACHABLE.matcher(refusal.reason()).find();
     }
 
-    static Map<String, @Nullable Object> table(Map<String, Object> arguments) {
+    static Map<String, @Nullable Object> toTable(Map<String, Object> arguments) {
         return new LinkedHashMap<String, @Nullable Object>(arguments);
     }
 
-    private Method ask(Method request) throws ClientException {
+    private Method callOnNewChannel(Method request) throws ClientException {
         try (ClientChannel channel = connection.openChannel(ChannelListener.NONE)) {
             return channel.call(request);
         }
@@ -55,18 +55,18 @@ final class RemoteTopology implements Topology {
 
     private Method call(Method request) throws BridgeException {
         try {
-            return ask(request);
+            return callOnNewChannel(request);
         } catch (ClientException e) {
             throw new BridgeException(e.reason());
         }
     }
 
-    private boolean has(Method passiveDeclaration) throws BridgeException {
+    private boolean exists(Method passiveDeclaration) throws BridgeException {
         try {
-            ask(passiveDeclaration);
+            callOnNewChannel(passiveDeclaration);
             return true;
         } catch (ClientException e) {
-            if (isAbsence(e)) {
+            if (isNotFound(e)) {
                 return false;
             }
             throw new BridgeException(e.reason());
@@ -75,7 +75,7 @@ final class RemoteTopology implements Topology {
 
     @Override
     public boolean hasQueue(String queue) throws BridgeException {
-        return has(inspect(queue));
+        return exists(passiveDeclare(queue));
     }
 
     @Override
@@ -88,48 +88,48 @@ final class RemoteTopology implements Topology {
                     false,
                     queue.isAutoDelete(),
                     false,
-                    table(queue.arguments())));
+                    toTable(queue.arguments())));
         }
     }
 
     /** The queue ends with the connection. */
     @Override
-    public String declareOwnQueue(Map<String, Object> arguments) throws BridgeException {
-        Method answer = call(new QueueMethod.Declare("", false, false, true, false, false, table(arguments)));
-        return ((QueueMethod.DeclareOk) answer).queue();
+    public String declareExclusiveQueue(Map<String, Object> arguments) throws BridgeException {
+        Method response = call(new QueueMethod.Declare("", false, false, true, false, false, toTable(arguments)));
+        return ((QueueMethod.DeclareOk) response).queue();
     }
 
     @Override
     public boolean hasExchange(String exchange) throws BridgeException {
-        return has(new ExchangeMethod.Declare(exchange, "", true, false, false, false, false, table(Map.of())));
+        return exists(new ExchangeMethod.Declare(exchange, "", true, false, false, false, false, toTable(Map.of())));
     }
 
     @Override
-    public void declareExchange(ExchangeSpec wanted) throws BridgeException {
+    public void declareExchange(ExchangeSpec spec) throws BridgeException {
         call(new ExchangeMethod.Declare(
-                wanted.name(),
-                wanted.type(),
+                spec.name(),
+                spec.type(),
                 false,
-                wanted.isDurable(),
-                wanted.isAutoDelete(),
-                wanted.isInternal(),
+                spec.isDurable(),
+                spec.isAutoDelete(),
+                spec.isInternal(),
                 false,
-                table(wanted.arguments())));
+                toTable(spec.arguments())));
     }
 
     @Override
     public void bindQueue(String queue, String exchange, UpstreamBinding binding) throws BridgeException {
-        call(new QueueMethod.Bind(queue, exchange, binding.key(), false, table(binding.arguments())));
+        call(new QueueMethod.Bind(queue, exchange, binding.key(), false, toTable(binding.arguments())));
     }
 
     @Override
     public void bindExchange(String destination, String source, UpstreamBinding binding) throws BridgeException {
-        call(new ExchangeMethod.Bind(destination, source, binding.key(), false, table(binding.arguments())));
+        call(new ExchangeMethod.Bind(destination, source, binding.key(), false, toTable(binding.arguments())));
     }
 
     @Override
     public void unbindExchange(String destination, String source, UpstreamBinding binding) throws BridgeException {
-        call(new ExchangeMethod.Unbind(destination, source, binding.key(), false, table(binding.arguments())));
+        call(new ExchangeMethod.Unbind(destination, source, binding.key(), false, toTable(binding.arguments())));
     }
 
     @Override

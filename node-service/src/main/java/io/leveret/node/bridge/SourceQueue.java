@@ -13,33 +13,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * The queue that a source consumes.
  *
- * @param copy null unless the source is a {@link SourceSpec.FederatedExchange}
+ * @param bindingSync null unless the source is a {@link SourceSpec.FederatedExchange}
  */
-record SourceQueue(String name, @Nullable UpstreamBindingSync copy) {
+record SourceQueue(String name, @Nullable UpstreamBindingSync bindingSync) {
     /** @param bindings the right bindings of a copy now, for the suffix of a relay */
     static SourceQueue declare(Topology topology, BridgePlan plan, Function<String, Set<UpstreamBinding>> bindings)
             throws BridgeException {
-        String last = plan.atSource().declare(topology);
-        SourceSpec place = plan.from().place();
-        if (place instanceof SourceSpec.Queue wanted) {
-            if (wanted.name().isEmpty() && !last.isEmpty()) {
-                return new SourceQueue(last, null);
+        String lastDeclaredQueue = plan.sourceDeclarations().declare(topology);
+        SourceSpec spec = plan.source().spec();
+        if (spec instanceof SourceSpec.Queue requested) {
+            if (requested.name().isEmpty() && !lastDeclaredQueue.isEmpty()) {
+                return new SourceQueue(lastDeclaredQueue, null);
             }
-            topology.declareIfMissing(wanted);
-            return new SourceQueue(wanted.name(), null);
-        } else if (place instanceof SourceSpec.ExistingQueue existing) {
+            topology.declareIfMissing(requested);
+            return new SourceQueue(requested.name(), null);
+        } else if (spec instanceof SourceSpec.ExistingQueue existing) {
             if (!topology.hasQueue(existing.name())) {
                 throw new BridgeException("queue '" + existing.name() + "' not found", true);
             }
             return new SourceQueue(existing.name(), null);
-        } else if (place instanceof SourceSpec.Exchange exchange) {
-            String own = topology.declareOwnQueue(exchange.queueArguments());
-            topology.bindQueue(own, exchange.name(), new UpstreamBinding(exchange.bindingKey(), Map.of()));
-            return new SourceQueue(own, null);
+        } else if (spec instanceof SourceSpec.Exchange exchange) {
+            String exclusiveQueue = topology.declareExclusiveQueue(exchange.queueArguments());
+            topology.bindQueue(exclusiveQueue, exchange.name(), new UpstreamBinding(exchange.bindingKey(), Map.of()));
+            return new SourceQueue(exclusiveQueue, null);
         }
-        SourceSpec.FederatedExchange wanted = (SourceSpec.FederatedExchange) place;
-        UpstreamBindingSync copy = new UpstreamBindingSync(topology, wanted, bindings);
-        copy.open();
-        return new SourceQueue(wanted.queue(), copy);
+        SourceSpec.FederatedExchange requested = (SourceSpec.FederatedExchange) spec;
+        UpstreamBindingSync bindingSync = new UpstreamBindingSync(topology, requested, bindings);
+        bindingSync.open();
+        return new SourceQueue(requested.queue(), bindingSync);
     }
 }

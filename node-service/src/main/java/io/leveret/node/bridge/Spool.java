@@ -21,27 +21,27 @@ import org.slf4j.LoggerFactory;
  */
 final class Spool {
     private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
-    private static final int PART_OF_DISK = 10;
+    private static final int DISK_SHARE_DIVISOR = 10;
     private static final int BLOCK_BYTES = 4 << 10;
 
-    private final Path data;
-    private final Path folder;
+    private final Path dataDirectory;
+    private final Path directory;
     /** Guarded by this. */
-    private long taken;
+    private long reservedBytes;
 
-    /** @param data the data directory */
-    Spool(Path data) {
-        this.data = data;
-        this.folder = data.resolve("spool");
+    /** @param dataDirectory the data directory */
+    Spool(Path dataDirectory) {
+        this.dataDirectory = dataDirectory;
+        this.directory = dataDirectory.resolve("spool");
     }
 
     /** Deletes what an earlier process has left. */
     void clear() {
-        if (Files.isDirectory(folder)) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
                 files.forEach(Spool::delete);
             } catch (IOException e) {
-                LOG.warn("cannot list the temporary files in {}: {}", folder, Causes.describe(e));
+                LOG.warn("cannot list the temporary files in {}: {}", directory, Causes.describe(e));
             }
         }
     }
@@ -58,26 +58,26 @@ final class Spool {
     @Nullable
     Entry open(Delivery delivery, int propertyBytes) throws IOException {
         long bytes = (long) BLOCK_BYTES + propertyBytes + delivery.bodyBytes();
-        if (!take(bytes, data.toFile().getUsableSpace())) {
+        if (!tryReserve(bytes, dataDirectory.toFile().getUsableSpace())) {
             return null;
         }
         try {
             return new Entry(
-                    delivery, propertyBytes, bytes, Files.createTempFile(Files.createDirectories(folder), "", ""));
+                    delivery, propertyBytes, bytes, Files.createTempFile(Files.createDirectories(directory), "", ""));
         } catch (IOException e) {
             release(bytes);
             throw e;
         }
     }
 
-    private synchronized boolean take(long bytes, long usable) {
-        boolean fits = taken + bytes <= (taken + usable) / PART_OF_DISK;
-        taken += fits ? bytes : 0;
+    private synchronized boolean tryReserve(long bytes, long usableBytes) {
+        boolean fits = reservedBytes + bytes <= (reservedBytes + usableBytes) / DISK_SHARE_DIVISOR;
+        reservedBytes += fits ? bytes : 0;
         return fits;
     }
 
     private synchronized void release(long bytes) {
-        taken -= bytes;
+        reservedBytes -= bytes;
     }
 
     /** The properties and the body of one delivery. One thread at a time. */
@@ -94,9 +94,9 @@ final class Spool {
             this.file = file;
         }
 
-        void append(byte[] part, int offset, int length) throws IOException {
+        void append(byte[] chunk, int offset, int length) throws IOException {
             try (OutputStream out = new FileOutputStream(file.toFile(), true)) {
-                out.write(part, offset, length);
+                out.write(chunk, offset, length);
             }
         }
 
@@ -108,7 +108,7 @@ final class Spool {
                 in.readFully(properties);
                 in.readFully(body);
             }
-            return delivery.message(properties, body);
+            return delivery.toMessage(properties, body);
         }
 
         /** Called once. */

@@ -12,33 +12,33 @@ interface Target {
     /** Hears of publishes, on any thread. */
     interface Listener {
         /** @param tags as given to {@link Target#publish} */
-        void confirmed(List<Long> tags);
+        void onConfirmed(List<Long> tags);
 
         /**
          * The target has not promised to keep these messages, although it may have some.
          *
          * @param isRetryCheap whether another attempt costs little, and gives no other queue a duplicate
          */
-        void refused(List<Long> tags, String reason, boolean isRetryCheap);
+        void onRefused(List<Long> tags, String reason, boolean isRetryCheap);
 
         /** No queue gets a message. Its confirm follows. */
-        void unroutable();
+        void onUnroutable();
 
         /**
          * No queue of this cluster gets this message. Called on the bridge's thread.
          *
          * @return whether new definitions have come since, which may have its queue
          */
-        boolean hasNewDefinitions(long tag);
+        boolean refreshDefinitionsFor(long tag);
 
         /** The broker accepts no publishes now (true), or accepts them again. */
-        void blocked(boolean isBlocked);
+        void onBlockedChanged(boolean isBlocked);
 
         /** The target has caught up: see {@link Target#isWritable}. */
-        void sent();
+        void onWritable();
 
         /** Publishes can no longer be confirmed. */
-        void ended(String reason);
+        void onFailure(String reason);
     }
 
     /** Leaves nothing open when it fails. */
@@ -46,11 +46,11 @@ interface Target {
 
     /**
      * @param tag of the message at its source; a retry has the same
-     * @param isRepeated the target may have the message already
+     * @param isPossibleDuplicate the target may have the message already
      */
-    void publish(long tag, Message message, boolean isRepeated);
+    void publish(long tag, Message message, boolean isPossibleDuplicate);
 
-    /** For a bridge without confirms: whether it may publish more. After false, {@link Listener#sent} follows. */
+    /** For a bridge without confirms: whether it may publish more. After false, {@link Listener#onWritable} follows. */
     boolean isWritable();
 
     /** Whether publishes wait to be written to another broker. */
@@ -59,9 +59,9 @@ interface Target {
     /**
      * Whether the consumers of the target queue wait for messages. Does not block, and may be called on any thread.
      *
-     * @param whenConsumersLeave see {@link QueueHandle#demand}
+     * @param consumersGoneCallback see {@link QueueHandle#demand}
      */
-    CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave);
+    CompletionStage<QueueDemand> queryDemand(Runnable consumersGoneCallback);
 
     void close();
 }

@@ -15,11 +15,11 @@ import java.util.TreeMap;
  */
 final class Transfer {
     /** After a refusal so many messages go one at a time, so that none passes one that is refused again. */
-    static final int SINGLY_AFTER_REFUSAL = 100;
+    static final int SERIAL_PUBLISHES_AFTER_REFUSAL = 100;
 
     /** Does what this class decides. */
     interface Actions {
-        /** After false, {@link Transfer#flow} is called when the target has caught up. */
+        /** After false, {@link Transfer#publishPending} is called when the target has caught up. */
         boolean isWritable();
 
         void publish(SourceMessage message);
@@ -29,34 +29,34 @@ final class Transfer {
     }
 
     private final AckMode mode;
-    private final Actions ends;
+    private final Actions actions;
     /** By their tags, like the unconfirmed ones. So refused messages come first. */
     private final NavigableMap<Long, SourceMessage> waiting = new TreeMap<>();
 
     private final NavigableMap<Long, SourceMessage> unconfirmed = new TreeMap<>();
-    private long left;
-    private long published;
+    private long remaining;
+    private long publishedCount;
     private long lastPublishedTag;
     private long stuckTag = Long.MAX_VALUE;
-    private int singly;
+    private int serialPublishesLeft;
     private boolean isBlocked;
-    private boolean isResting;
+    private boolean isAwaitingRetry;
 
-    /** @param left after so many messages the transfer is complete; negative: never */
-    Transfer(AckMode mode, long left, Actions ends) {
+    /** @param remaining after so many messages the transfer is complete; negative: never */
+    Transfer(AckMode mode, long remaining, Actions actions) {
         this.mode = mode;
-        this.left = left;
-        this.ends = ends;
+        this.remaining = remaining;
+        this.actions = actions;
     }
 
     /** The source has delivered a message. */
-    void taken(SourceMessage message) {
+    void onMessage(SourceMessage message) {
         waiting.put(message.tag(), message);
-        flow();
+        publishPending();
     }
 
     /** The source has delivered a message that cannot be published. No later one passes it. */
-    void stuck(long tag) {
+    void onUndeliverable(long tag) {
         stuckTag = Math.min(stuckTag, tag);
     }
 
@@ -65,60 +65,61 @@ final class Transfer {
     }
 
     /** The target accepts no publishes now (true), or accepts them again. */
-    void blocked(boolean isBlockedNow) {
-        isBlocked = isBlockedNow;
-        flow();
+    void setBlocked(boolean blocked) {
+        isBlocked = blocked;
+        publishPending();
     }
 
     /** Publishes what may be published now. */
-    void flow() {
+    void publishPending() {
         while (!isBlocked
-                && !isResting
+                && !isAwaitingRetry
                 && !waiting.isEmpty()
-                && (singly == 0 || unconfirmed.isEmpty())
-                && ends.isWritable()) {
+                && (serialPublishesLeft == 0 || unconfirmed.isEmpty())
+                && actions.isWritable()) {
             long tag = waiting.firstKey();
             if (tag > lastPublishedTag) {
-                if (left == 0 || tag > stuckTag) {
+                if (remaining == 0 || tag > stuckTag) {
                     return;
                 }
-                left--;
-                published++;
+                remaining--;
+                publishedCount++;
                 lastPublishedTag = tag;
             }
             publish(waiting.pollFirstEntry().getValue());
         }
     }
 
-    private void publish(SourceMessage next) {
+    private void publish(SourceMessage message) {
         if (mode == AckMode.NO_ACK) {
-            ends.acknowledge(next.tag(), false);
+            actions.acknowledge(message.tag(), false);
         } else if (mode == AckMode.ON_CONFIRM) {
-            unconfirmed.put(next.tag(), next);
+            unconfirmed.put(message.tag(), message);
         }
-        ends.publish(next);
+        actions.publish(message);
         if (mode == AckMode.ON_PUBLISH) {
-            ends.acknowledge(next.tag(), false);
+            actions.acknowledge(message.tag(), false);
         }
     }
 
     /** @return how many of these were unconfirmed */
-    int confirmed(List<Long> tags) {
-        List<Long> done = tags.stream().filter(unconfirmed::containsKey).toList();
-        done.forEach(unconfirmed::remove);
-        long firstHeld = Math.min(first(waiting), first(unconfirmed));
+    int onConfirmed(List<Long> tags) {
+        List<Long> confirmedTags =
+                tags.stream().filter(unconfirmed::containsKey).toList();
+        confirmedTags.forEach(unconfirmed::remove);
+        long oldestHeldTag = Math.min(firstTag(waiting), firstTag(unconfirmed));
         // One frame stands for all that are older than every message still here.
-        done.stream()
-                .filter(each -> each < firstHeld)
+        confirmedTags.stream()
+                .filter(tag -> tag < oldestHeldTag)
                 .reduce(Math::max)
-                .ifPresent(last -> ends.acknowledge(last, true));
-        done.stream().filter(each -> each > firstHeld).forEach(each -> ends.acknowledge(each, false));
-        singly = Math.max(0, singly - done.size());
-        flow();
-        return done.size();
+                .ifPresent(lastTag -> actions.acknowledge(lastTag, true));
+        confirmedTags.stream().filter(tag -> tag > oldestHeldTag).forEach(tag -> actions.acknowledge(tag, false));
+        serialPublishesLeft = Math.max(0, serialPublishesLeft - confirmedTags.size());
+        publishPending();
+        return confirmedTags.size();
     }
 
-    private static long first(NavigableMap<Long, SourceMessage> messages) {
+    private static long firstTag(NavigableMap<Long, SourceMessage> messages) {
         return messages.isEmpty() ? Long.MAX_VALUE : messages.firstKey();
     }
 
@@ -127,41 +128,41 @@ final class Transfer {
      *
      * @return whether that begins now
      */
-    boolean refused(List<Long> tags) {
-        boolean wasResting = isResting;
+    boolean onRefused(List<Long> tags) {
+        boolean wasAwaitingRetry = isAwaitingRetry;
         for (long tag : tags) {
             SourceMessage message = unconfirmed.remove(tag);
             if (message != null) {
                 waiting.put(tag, new SourceMessage(tag, message.message(), true));
-                singly = SINGLY_AFTER_REFUSAL;
-                isResting = true;
+                serialPublishesLeft = SERIAL_PUBLISHES_AFTER_REFUSAL;
+                isAwaitingRetry = true;
             }
         }
-        return isResting && !wasResting;
+        return isAwaitingRetry && !wasAwaitingRetry;
     }
 
     void retry() {
-        isResting = false;
-        flow();
+        isAwaitingRetry = false;
+        publishPending();
     }
 
     /** Whether a refused message waits for its retry. */
-    boolean isResting() {
-        return isResting;
+    boolean isAwaitingRetry() {
+        return isAwaitingRetry;
     }
 
     /** The messages that the source has delivered, and still has. */
-    int held() {
+    int unackedCount() {
         return waiting.size() + unconfirmed.size() + (isStuck() ? 1 : 0);
     }
 
     /** Whether the last message of a limited transfer is published and confirmed. */
     boolean isComplete() {
-        return left == 0 && unconfirmed.isEmpty() && first(waiting) > lastPublishedTag;
+        return remaining == 0 && unconfirmed.isEmpty() && firstTag(waiting) > lastPublishedTag;
     }
 
     /** How many messages this run has published, without retries. */
-    long published() {
-        return published;
+    long publishedCount() {
+        return publishedCount;
     }
 }

@@ -14,9 +14,9 @@ final class UnackedSizeTracker {
 
     /** @return the bytes that this frees */
     long acknowledge(long tag, boolean isMultiple) {
-        Map<Long, Long> done = sizes.subMap(isMultiple ? 0 : tag, true, tag, true);
-        long bytes = done.values().stream().mapToLong(Long::longValue).sum();
-        done.clear();
+        Map<Long, Long> acknowledged = sizes.subMap(isMultiple ? 0 : tag, true, tag, true);
+        long bytes = acknowledged.values().stream().mapToLong(Long::longValue).sum();
+        acknowledged.clear();
         return bytes;
     }
 }

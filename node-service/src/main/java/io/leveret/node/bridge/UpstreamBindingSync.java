@@ -23,25 +23,27 @@ final class UpstreamBindingSync {
     /** After a failure there may be two relays. */
     private static final List<String> SUFFIXES = List.of("A", "B", "C");
 
-    private static final Map<String, Object> PURPOSE = Map.of("x-internal-purpose", "federation");
-    private static final UpstreamBinding ALL = new UpstreamBinding("", Map.of());
+    private static final Map<String, Object> RELAY_ARGUMENTS = Map.of("x-internal-purpose", "federation");
+    private static final UpstreamBinding CATCH_ALL_BINDING = new UpstreamBinding("", Map.of());
 
     private final Topology topology;
-    private final SourceSpec.FederatedExchange place;
-    private final Function<String, Set<UpstreamBinding>> wanted;
-    private final Set<UpstreamBinding> bound = new HashSet<>();
+    private final SourceSpec.FederatedExchange spec;
+    private final Function<String, Set<UpstreamBinding>> desiredBindings;
+    private final Set<UpstreamBinding> currentBindings = new HashSet<>();
     private String suffix = "";
 
-    /** @param wanted the right bindings now, for a relay with this suffix */
+    /** @param desiredBindings the right bindings now, for a relay with this suffix */
     UpstreamBindingSync(
-            Topology topology, SourceSpec.FederatedExchange place, Function<String, Set<UpstreamBinding>> wanted) {
+            Topology topology,
+            SourceSpec.FederatedExchange spec,
+            Function<String, Set<UpstreamBinding>> desiredBindings) {
         this.topology = topology;
-        this.place = place;
-        this.wanted = wanted;
+        this.spec = spec;
+        this.desiredBindings = desiredBindings;
     }
 
-    private String relay(String ofSuffix) {
-        return place.queue() + " " + ofSuffix;
+    private String relayName(String relaySuffix) {
+        return spec.queue() + " " + relaySuffix;
     }
 
     /**
@@ -49,53 +51,53 @@ final class UpstreamBindingSync {
      * because a broker puts it into each queue only once.
      */
     void open() throws BridgeException {
-        if (!topology.hasExchange(place.exchange())) {
-            throw new BridgeException("exchange '" + place.exchange() + "' not found");
+        if (!topology.hasExchange(spec.exchange())) {
+            throw new BridgeException("exchange '" + spec.exchange() + "' not found");
         }
-        topology.declareIfMissing(new SourceSpec.Queue(place.queue(), true, false, place.queueArguments()));
-        suffix = freeSuffix();
-        topology.declareRelay(relay(suffix), PURPOSE);
+        topology.declareIfMissing(new SourceSpec.Queue(spec.queue(), true, false, spec.queueArguments()));
+        suffix = allocateSuffix();
+        topology.declareRelay(relayName(suffix), RELAY_ARGUMENTS);
         refresh();
-        topology.bindQueue(place.queue(), relay(suffix), ALL);
-        for (String each : SUFFIXES) {
-            if (!each.equals(suffix)) {
-                topology.deleteExchange(relay(each));
+        topology.bindQueue(spec.queue(), relayName(suffix), CATCH_ALL_BINDING);
+        for (String candidate : SUFFIXES) {
+            if (!candidate.equals(suffix)) {
+                topology.deleteExchange(relayName(candidate));
             }
         }
     }
 
-    private String freeSuffix() throws BridgeException {
-        for (String each : SUFFIXES) {
-            if (!topology.hasExchange(relay(each))) {
-                return each;
+    private String allocateSuffix() throws BridgeException {
+        for (String candidate : SUFFIXES) {
+            if (!topology.hasExchange(relayName(candidate))) {
+                return candidate;
             }
         }
         String oldest = SUFFIXES.get(0);
-        topology.deleteExchange(relay(oldest));
+        topology.deleteExchange(relayName(oldest));
         return oldest;
     }
 
     /** Adds and removes bindings as the exchange of this cluster has changed. */
     void refresh() throws BridgeException {
-        Set<UpstreamBinding> now = wanted.apply(suffix);
-        for (UpstreamBinding each : now) {
-            if (bound.add(each)) {
-                topology.bindExchange(relay(suffix), place.exchange(), each);
+        Set<UpstreamBinding> desired = desiredBindings.apply(suffix);
+        for (UpstreamBinding binding : desired) {
+            if (currentBindings.add(binding)) {
+                topology.bindExchange(relayName(suffix), spec.exchange(), binding);
             }
         }
-        for (UpstreamBinding each : Set.copyOf(bound)) {
-            if (!now.contains(each)) {
-                topology.unbindExchange(relay(suffix), place.exchange(), each);
-                bound.remove(each);
+        for (UpstreamBinding binding : Set.copyOf(currentBindings)) {
+            if (!desired.contains(binding)) {
+                topology.unbindExchange(relayName(suffix), spec.exchange(), binding);
+                currentBindings.remove(binding);
             }
         }
     }
 
     /** Nothing is left of the copy. */
     void delete() throws BridgeException {
-        for (String each : SUFFIXES) {
-            topology.deleteExchange(relay(each));
+        for (String relaySuffix : SUFFIXES) {
+            topology.deleteExchange(relayName(relaySuffix));
         }
-        topology.deleteQueue(place.queue());
+        topology.deleteQueue(spec.queue());
     }
 }

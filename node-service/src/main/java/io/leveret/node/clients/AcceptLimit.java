@@ -17,32 +17,32 @@ import org.slf4j.LoggerFactory;
 public final class AcceptLimit {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptLimit.class);
     /** For the files of the journal and of the metadata, the links, the control port, and libraries. */
-    private static final long RESERVED_MAX = 1_024;
+    private static final long MAX_RESERVED_DESCRIPTORS = 1_024;
 
-    private final long socketsMax;
+    private final long maxSockets;
     private final List<Channel> listeners = new ArrayList<>();
-    private long sockets;
+    private long socketCount;
 
-    /** @param socketsMax number of clients' sockets at which the listeners stop to accept */
-    AcceptLimit(long socketsMax) {
-        this.socketsMax = socketsMax;
+    /** @param maxSockets number of clients' sockets at which the listeners stop to accept */
+    AcceptLimit(long maxSockets) {
+        this.maxSockets = maxSockets;
     }
 
     /** The limit for this process: all its file descriptors without a reserve of 1,024, or of half of them. */
     static AcceptLimit ofProcess() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-                ? new AcceptLimit(socketsMax(system.getMaxFileDescriptorCount()))
+                ? new AcceptLimit(maxSockets(system.getMaxFileDescriptorCount()))
                 : new AcceptLimit(Long.MAX_VALUE);
     }
 
     /** How many clients may be connected when the process may open this many files. */
-    public static long socketsMax(long filesMax) {
-        return Math.max(1, filesMax - Math.min(RESERVED_MAX, filesMax / 2));
+    public static long maxSockets(long maxFiles) {
+        return Math.max(1, maxFiles - Math.min(MAX_RESERVED_DESCRIPTORS, maxFiles / 2));
     }
 
     synchronized void add(Channel listener) {
         listeners.add(listener);
-        listener.config().setAutoRead(sockets < socketsMax);
+        listener.config().setAutoRead(socketCount < maxSockets);
     }
 
     synchronized void remove(Channel listener) {
@@ -50,22 +50,22 @@ public final class AcceptLimit {
     }
 
     /** A listener has accepted this socket. */
-    void accepted(Channel socket) {
-        count(1);
-        socket.closeFuture().addListener(closed -> count(-1));
+    void onAccepted(Channel socket) {
+        adjustCount(1);
+        socket.closeFuture().addListener(closed -> adjustCount(-1));
     }
 
-    private synchronized void count(int change) {
-        boolean wasFull = sockets >= socketsMax;
-        sockets += change;
-        boolean isFull = sockets >= socketsMax;
+    private synchronized void adjustCount(int delta) {
+        boolean wasFull = socketCount >= maxSockets;
+        socketCount += delta;
+        boolean isFull = socketCount >= maxSockets;
         if (isFull != wasFull) {
-            listeners.forEach(each -> each.config().setAutoRead(!isFull));
+            listeners.forEach(channel -> channel.config().setAutoRead(!isFull));
             if (isFull) {
                 LOG.warn(
                         "file descriptor limit reached with {} client connections: new"
                                 + " connections must wait. Raise the limit (ulimit -n)",
-                        sockets);
+                        socketCount);
             }
         }
     }

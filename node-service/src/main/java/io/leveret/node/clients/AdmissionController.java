@@ -32,14 +32,14 @@ import org.jspecify.annotations.Nullable;
  *
  * A permit counts as pending before this node asks the other nodes for their counts. So at least one of two requests
  * for the last permit sees the other, and a limit is never exceeded. When only pending permits stand in the way, the
- * request is repeated, {@link #TRIES_MAX} times at most. Without a limit no node is asked.
+ * request is repeated, {@link #MAX_ATTEMPTS} times at most. Without a limit no node is asked.
  */
 public final class AdmissionController {
-    static final int TRIES_MAX = 8;
-    private static final long AGAIN_MILLIS_MIN = 10;
-    private static final int AGAIN_MILLIS_SPREAD = 50;
+    static final int MAX_ATTEMPTS = 8;
+    private static final long MIN_RETRY_MILLIS = 10;
+    private static final int RETRY_JITTER_MILLIS = 50;
     /** Has no common divisor with the spread, so that successive delays differ. */
-    private static final int SPREAD_STEP = 17;
+    private static final int JITTER_STEP = 17;
 
     private static final int KIB = 1024;
     // Rounded up from the table in BENCHMARKS.md.
@@ -50,24 +50,25 @@ public final class AdmissionController {
 
     private final ServerLimits limits;
     private final Permissions permissions;
-    private final RemoteUsageProvider elsewhere;
-    private volatile LongSupplier heapLeft = () -> Long.MAX_VALUE;
+    private final RemoteUsageProvider remoteUsageProvider;
+    private volatile LongSupplier availableHeap = () -> Long.MAX_VALUE;
     /** Has no entries that are zero. */
     private final ConcurrentMap<Key, Count> counts = new ConcurrentHashMap<>();
     /** Varies the delays, so that competing requests do not ask again at the same time. */
-    private final AtomicInteger spread;
+    private final AtomicInteger jitter;
 
     /** @param seed differs from node to node */
-    AdmissionController(ServerLimits limits, Permissions permissions, RemoteUsageProvider elsewhere, int seed) {
+    AdmissionController(
+            ServerLimits limits, Permissions permissions, RemoteUsageProvider remoteUsageProvider, int seed) {
         this.limits = limits;
         this.permissions = permissions;
-        this.elsewhere = elsewhere;
-        this.spread = new AtomicInteger(seed);
+        this.remoteUsageProvider = remoteUsageProvider;
+        this.jitter = new AtomicInteger(seed);
     }
 
     /** Adds a limit for the heap of clients that changes with the definitions. */
-    void limitHeap(LongSupplier bytesMax) {
-        heapLeft = bytesMax;
+    void limitHeap(LongSupplier maxBytes) {
+        availableHeap = maxBytes;
     }
 
     long heapBytes() {
@@ -77,49 +78,49 @@ public final class AdmissionController {
     /** A count that a limit may apply to. */
     private sealed interface Key {
         /** The count on all other nodes; zero when only this node counts. */
-        default Count in(Usage usage) {
+        default Count countIn(Usage usage) {
             return Count.ZERO;
         }
     }
 
     private record VhostConnectionsKey(VhostName vhost) implements Key {
         @Override
-        public Count in(Usage usage) {
-            return usage.ofVhost();
+        public Count countIn(Usage usage) {
+            return usage.vhostConnections();
         }
     }
 
     private record UserConnectionsKey(UserName user) implements Key {
         @Override
-        public Count in(Usage usage) {
-            return usage.ofUser();
+        public Count countIn(Usage usage) {
+            return usage.userConnections();
         }
     }
 
     private record UserChannelsKey(UserName user) implements Key {
         @Override
-        public Count in(Usage usage) {
+        public Count countIn(Usage usage) {
             return usage.channels();
         }
     }
 
-    private record NodeLocalKey(String what) implements Key {}
+    private record NodeLocalKey(String name) implements Key {}
 
     /** A limit for one permit, and the reason when it is reached. A negative limit is none. */
-    private record Claim(Key key, int amount, long max, String refusal) {
-        Claim(Key key, long max, String refusal) {
-            this(key, 1, max, refusal);
+    private record Claim(Key key, int amount, long max, String errorMessage) {
+        Claim(Key key, long max, String errorMessage) {
+            this(key, 1, max, errorMessage);
         }
     }
 
     /** @param table what the client has sent, and the node keeps */
-    private Claim heap(int kib, Map<String, ?> table) {
-        long most = Math.min(limits.clientBytesMax(), heapLeft.getAsLong());
-        String refusal = "the connections, channels and consumers of this node have reached their limit of "
-                + (most >> 20) + " MiB, "
-                + (most < limits.clientBytesMax() ? "the heap that its definitions leave" : "half of its heap")
+    private Claim heapClaim(int kib, Map<String, ?> table) {
+        long maxBytes = Math.min(limits.maxClientBytes(), availableHeap.getAsLong());
+        String errorMessage = "the connections, channels and consumers of this node have reached their limit of "
+                + (maxBytes >> 20) + " MiB, "
+                + (maxBytes < limits.maxClientBytes() ? "the heap that its definitions leave" : "half of its heap")
                 + ". Close some, or raise -Xmx";
-        return new Claim(HEAP, kib + (int) (HeapEstimate.of(table) / KIB), most / KIB, refusal);
+        return new Claim(HEAP, kib + (int) (HeapEstimate.of(table) / KIB), maxBytes / KIB, errorMessage);
     }
 
     /** The counts of this node. */
@@ -135,61 +136,61 @@ public final class AdmissionController {
     }
 
     /** Requests a permit for a new connection. @param executor runs further attempts */
-    Permit connection(UserName user, VhostName vhost, Map<String, ?> clientProperties, SerialExecutor executor) {
-        long ofVhost = permissions.connectionsMax(vhost);
-        long ofUser = permissions.connectionsMax(user);
+    Permit requestConnection(UserName user, VhostName vhost, Map<String, ?> clientProperties, SerialExecutor executor) {
+        long vhostLimit = permissions.maxConnections(vhost);
+        long userLimit = permissions.maxConnections(user);
         List<Claim> claims = List.of(
-                heap(CONNECTION_KIB, clientProperties),
+                heapClaim(CONNECTION_KIB, clientProperties),
                 new Claim(
                         new NodeLocalKey("connections"),
-                        limits.connectionsMax(),
-                        "connection refused: node connection limit (" + limits.connectionsMax() + ") is reached"),
+                        limits.maxConnections(),
+                        "connection refused: node connection limit (" + limits.maxConnections() + ") is reached"),
                 new Claim(
                         new VhostConnectionsKey(vhost),
-                        ofVhost,
-                        "access to vhost '" + vhost + "' refused for user '" + user + "': connection limit (" + ofVhost
-                                + ") is reached"),
+                        vhostLimit,
+                        "access to vhost '" + vhost + "' refused for user '" + user + "': connection limit ("
+                                + vhostLimit + ") is reached"),
                 new Claim(
                         new UserConnectionsKey(user),
-                        ofUser,
-                        "connection refused for user '" + user + "': user connection limit (" + ofUser
+                        userLimit,
+                        "connection refused for user '" + user + "': user connection limit (" + userLimit
                                 + ") is reached"));
-        return take(new Permit(user, vhost, executor, claims));
+        return submit(new Permit(user, vhost, executor, claims));
     }
 
     /** Requests a permit for a new channel. @param executor runs further attempts */
-    public Permit channel(UserName user, VhostName vhost, SerialExecutor executor) {
-        long ofUser = permissions.channelsMax(user);
+    public Permit requestChannel(UserName user, VhostName vhost, SerialExecutor executor) {
+        long userLimit = permissions.maxChannels(user);
         List<Claim> claims = List.of(
-                heap(CHANNEL_KIB, Map.of()),
+                heapClaim(CHANNEL_KIB, Map.of()),
                 new Claim(
                         new NodeLocalKey("channels"),
-                        limits.channelsMax(),
+                        limits.maxChannels(),
                         "number of channels opened on this node has reached the maximum allowed limit of ("
-                                + limits.channelsMax() + ")"),
+                                + limits.maxChannels() + ")"),
                 new Claim(
                         new UserChannelsKey(user),
-                        ofUser,
+                        userLimit,
                         "number of channels opened for user '" + user
-                                + "' has reached the maximum allowed user limit of (" + ofUser + ")"));
-        return take(new Permit(user, vhost, executor, claims));
+                                + "' has reached the maximum allowed user limit of (" + userLimit + ")"));
+        return submit(new Permit(user, vhost, executor, claims));
     }
 
     /** Requests a permit for a new consumer. It asks no other node, so it is decided when this returns. */
-    public Permit consumer(UserName user, VhostName vhost, Map<String, ?> arguments, SerialExecutor executor) {
-        return take(new Permit(user, vhost, executor, List.of(heap(CONSUMER_KIB, arguments))));
+    public Permit requestConsumer(UserName user, VhostName vhost, Map<String, ?> arguments, SerialExecutor executor) {
+        return submit(new Permit(user, vhost, executor, List.of(heapClaim(CONSUMER_KIB, arguments))));
     }
 
-    private Permit take(Permit permit) {
+    private Permit submit(Permit permit) {
         permit.claims.forEach(claim -> add(claim, 0, 1));
         permit.decide(1);
         return permit;
     }
 
     private void add(Claim claim, int open, int pending) {
-        Count more = new Count(open * claim.amount(), pending * claim.amount());
-        counts.compute(claim.key(), (same, before) -> {
-            Count after = (before == null ? Count.ZERO : before).plus(more);
+        Count delta = new Count(open * claim.amount(), pending * claim.amount());
+        counts.compute(claim.key(), (key, before) -> {
+            Count after = (before == null ? Count.ZERO : before).plus(delta);
             return after.equals(Count.ZERO) ? null : after;
         });
     }
@@ -223,55 +224,57 @@ public final class AdmissionController {
 
         /** The connection or channel has ended. Any number of times. */
         public void release() {
-            State was = state.getAndSet(State.RELEASED);
-            if (was != State.RELEASED) {
-                int open = was == State.OPEN ? -1 : 0;
+            State previous = state.getAndSet(State.RELEASED);
+            if (previous != State.RELEASED) {
+                int open = previous == State.OPEN ? -1 : 0;
                 claims.forEach(claim -> add(claim, open, -1 - open));
             }
         }
 
-        private void decide(int tries) {
-            List<Claim> limited = new ArrayList<>();
+        private void decide(int attempt) {
+            List<Claim> clusterClaims = new ArrayList<>();
             for (Claim claim : claims) {
                 if (claim.max() >= 0) {
-                    Count here = count(claim.key());
+                    Count localCount = count(claim.key());
                     boolean isFull = claim.key() instanceof NodeLocalKey
-                            ? here.open() + here.pending() > claim.max()
-                            : here.open() >= claim.max();
+                            ? localCount.open() + localCount.pending() > claim.max()
+                            : localCount.open() >= claim.max();
                     if (isFull) {
                         refuse(claim);
                         return;
                     } else if (!(claim.key() instanceof NodeLocalKey)) {
-                        limited.add(claim);
+                        clusterClaims.add(claim);
                     }
                 }
             }
-            if (limited.isEmpty()) {
-                admit();
+            if (clusterClaims.isEmpty()) {
+                grant();
             } else {
-                elsewhere.ask(user, vhost).thenAccept(there -> decide(limited, there, tries));
+                remoteUsageProvider
+                        .query(user, vhost)
+                        .thenAccept(remoteUsage -> decide(clusterClaims, remoteUsage, attempt));
             }
         }
 
-        private void decide(List<Claim> limited, Usage there, int tries) {
-            for (Claim claim : limited) {
-                Count all = count(claim.key()).plus(claim.key().in(there));
-                boolean isContested = all.open() + all.pending() > claim.max();
-                if (all.open() >= claim.max() || (isContested && tries >= TRIES_MAX)) {
+        private void decide(List<Claim> clusterClaims, Usage remoteUsage, int attempt) {
+            for (Claim claim : clusterClaims) {
+                Count total = count(claim.key()).plus(claim.key().countIn(remoteUsage));
+                boolean isContested = total.open() + total.pending() > claim.max();
+                if (total.open() >= claim.max() || (isContested && attempt >= MAX_ATTEMPTS)) {
                     refuse(claim);
                     return;
                 } else if (isContested) {
                     // Not all at the same time again.
-                    long millis = AGAIN_MILLIS_MIN + Math.floorMod(spread.addAndGet(SPREAD_STEP), AGAIN_MILLIS_SPREAD);
-                    executor.execute(() ->
-                            executor.schedule(() -> decide(tries + 1), TimeUnit.MILLISECONDS.toNanos(tries * millis)));
+                    long millis = MIN_RETRY_MILLIS + Math.floorMod(jitter.addAndGet(JITTER_STEP), RETRY_JITTER_MILLIS);
+                    executor.execute(() -> executor.schedule(
+                            () -> decide(attempt + 1), TimeUnit.MILLISECONDS.toNanos(attempt * millis)));
                     return;
                 }
             }
-            admit();
+            grant();
         }
 
-        private void admit() {
+        private void grant() {
             if (state.compareAndSet(State.PENDING, State.OPEN)) {
                 claims.forEach(claim -> add(claim, 1, -1));
                 decision.complete(null);
@@ -280,7 +283,7 @@ public final class AdmissionController {
 
         private void refuse(Claim claim) {
             release();
-            decision.complete(claim.refusal());
+            decision.complete(claim.errorMessage());
         }
     }
 }

@@ -33,7 +33,7 @@ public record ChannelStatistics(
         boolean isConfirm,
         Counters counters,
         List<Exchange> exchanges,
-        List<QueuePublishes> copies,
+        List<QueuePublishes> queuePublishes,
         List<Deliveries> deliveries,
         List<Consumer> consumers) {
 
@@ -47,9 +47,9 @@ public record ChannelStatistics(
             long droppedUnroutable,
             long delivered,
             long deliveredNoAck,
-            long got,
-            long gotNoAck,
-            long gotEmpty,
+            long gets,
+            long getsNoAck,
+            long emptyGets,
             long acked,
             long redelivered) {}
 
@@ -68,9 +68,9 @@ public record ChannelStatistics(
             String queue,
             long delivered,
             long deliveredNoAck,
-            long got,
-            long gotNoAck,
-            long gotEmpty,
+            long gets,
+            long getsNoAck,
+            long emptyGets,
             long acked,
             long redelivered) {}
 

@@ -13,12 +13,12 @@ record CipherSuite(String keyExchange, String cipher, String hash) {
     static CipherSuite parse(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         String rest = lower.startsWith(PREFIX) ? lower.substring(PREFIX.length()) : lower;
-        int with = rest.indexOf(WITH);
-        String keyExchange = with < 0 ? "any" : rest.substring(0, with);
-        String suite = with < 0 ? rest : rest.substring(with + WITH.length());
-        int last = suite.lastIndexOf('_');
-        String cipher = last < 0 ? suite : suite.substring(0, last);
-        boolean isAuthenticating = cipher.endsWith("_gcm") || cipher.endsWith("_poly1305") || cipher.contains("_ccm");
-        return new CipherSuite(keyExchange, cipher, isAuthenticating ? "aead" : suite.substring(last + 1));
+        int withIndex = rest.indexOf(WITH);
+        String keyExchange = withIndex < 0 ? "any" : rest.substring(0, withIndex);
+        String suite = withIndex < 0 ? rest : rest.substring(withIndex + WITH.length());
+        int lastUnderscore = suite.lastIndexOf('_');
+        String cipher = lastUnderscore < 0 ? suite : suite.substring(0, lastUnderscore);
+        boolean isAead = cipher.endsWith("_gcm") || cipher.endsWith("_poly1305") || cipher.contains("_ccm");
+        return new CipherSuite(keyExchange, cipher, isAead ? "aead" : suite.substring(lastUnderscore + 1));
     }
 }

@@ -16,17 +16,17 @@ public final class ClientErrorMapper {
     private ClientErrorMapper() {}
 
     /** What a client is told. A bug is logged, and told as an internal error. */
-    public static BrokerException of(Throwable thrown) {
-        BrokerException refusal = known(cause(thrown));
+    public static BrokerException toClientError(Throwable thrown) {
+        BrokerException refusal = mapExpected(unwrap(thrown));
         if (refusal == null) {
-            LOG.error("unexpected error in a client operation", cause(thrown));
+            LOG.error("unexpected error in a client operation", unwrap(thrown));
             return new BrokerException(BrokerException.Kind.INTERNAL_ERROR, "internal error");
         }
         return refusal;
     }
 
     /** Null for a bug. */
-    public static @Nullable BrokerException known(Throwable cause) {
+    public static @Nullable BrokerException mapExpected(Throwable cause) {
         String reason = String.valueOf(cause.getMessage());
         if (cause instanceof BrokerException refusal) {
             return refusal;
@@ -41,7 +41,7 @@ public final class ClientErrorMapper {
     }
 
     /** The failure of a stage, without its wrappers. */
-    public static Throwable cause(Throwable thrown) {
+    public static Throwable unwrap(Throwable thrown) {
         Throwable cause = thrown;
         while (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();

@@ -18,25 +18,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientEvents implements ConnectionContext.LifecycleListener {
 
-    private static final String AUTHOR = "user_who_performed_action";
+    private static final String USER_FIELD = "user_who_performed_action";
 
     private volatile @Nullable BrokerEvents events;
 
     /** Begins to publish. Nothing is published before. */
-    void publishTo(BrokerEvents to) {
-        events = to;
+    void publishTo(BrokerEvents target) {
+        events = target;
     }
 
-    private @Nullable BrokerEvents wanted() {
-        BrokerEvents to = events;
-        return to != null && to.areWanted() ? to : null;
+    private @Nullable BrokerEvents activeTarget() {
+        BrokerEvents target = events;
+        return target != null && target.hasSubscribers() ? target : null;
     }
 
     /** @param error why the login failed; null when it succeeded */
-    void loggedIn(Endpoints endpoints, String mechanism, String user, @Nullable String error) {
-        BrokerEvents to = wanted();
-        if (to != null) {
-            Map<String, Object> fields = socket(endpoints);
+    void onLogin(Endpoints endpoints, String mechanism, String user, @Nullable String error) {
+        BrokerEvents target = activeTarget();
+        if (target != null) {
+            Map<String, Object> fields = socketFields(endpoints);
             fields.remove("port");
             fields.put("name", user);
             fields.put("connection_name", endpoints.name());
@@ -45,72 +45,72 @@ final class ClientEvents implements ConnectionContext.LifecycleListener {
             if (error != null) {
                 fields.put("error", error);
             }
-            to.publish(error == null ? "user.authentication.success" : "user.authentication.failure", fields);
+            target.publish(error == null ? "user.authentication.success" : "user.authentication.failure", fields);
         }
     }
 
-    void opened(OpenConnection connection) {
-        BrokerEvents to = wanted();
-        if (to != null) {
-            ConnectionStatistics now = connection.statistics();
-            Map<String, Object> fields = identity(connection, now);
-            fields.putAll(socket(connection.endpoints()));
-            fields.putAll(certificate(connection.endpoints().tls()));
+    void onConnectionOpened(OpenConnection connection) {
+        BrokerEvents target = activeTarget();
+        if (target != null) {
+            ConnectionStatistics stats = connection.statistics();
+            Map<String, Object> fields = identityFields(connection, stats);
+            fields.putAll(socketFields(connection.endpoints()));
+            fields.putAll(tlsFields(connection.endpoints().tls()));
             fields.put("type", "network");
-            fields.put("vhost", now.vhost());
-            fields.put("user", now.user());
-            fields.put("auth_mechanism", now.authMechanism());
-            fields.put("channel_max", (long) now.channelMax());
-            fields.put("frame_max", (long) now.frameMax());
-            fields.put("timeout", (long) now.heartbeatSeconds());
-            fields.put("connected_at", now.connectedAtMillis());
-            fields.put(AUTHOR, now.user());
-            to.publish("connection.created", fields);
+            fields.put("vhost", stats.vhost());
+            fields.put("user", stats.user());
+            fields.put("auth_mechanism", stats.authMechanism());
+            fields.put("channel_max", (long) stats.channelMax());
+            fields.put("frame_max", (long) stats.frameMax());
+            fields.put("timeout", (long) stats.heartbeatSeconds());
+            fields.put("connected_at", stats.connectedAtMillis());
+            fields.put(USER_FIELD, stats.user());
+            target.publish("connection.created", fields);
         }
     }
 
-    void closed(OpenConnection connection) {
-        BrokerEvents to = wanted();
-        if (to != null) {
-            to.publish("connection.closed", identity(connection, connection.statistics()));
+    void onConnectionClosed(OpenConnection connection) {
+        BrokerEvents target = activeTarget();
+        if (target != null) {
+            target.publish("connection.closed", identityFields(connection, connection.statistics()));
         }
     }
 
-    private static Map<String, Object> identity(OpenConnection connection, ConnectionStatistics now) {
+    private static Map<String, Object> identityFields(OpenConnection connection, ConnectionStatistics stats) {
         String owner = connection.owner();
-        String givenName = now.userProvidedName();
+        String userProvidedName = stats.userProvidedName();
         Map<String, Object> fields = new HashMap<>();
         fields.put("pid", owner);
-        fields.put("name", now.name());
-        fields.put("user_provided_name", givenName == null ? "" : givenName);
+        fields.put("name", stats.name());
+        fields.put("user_provided_name", userProvidedName == null ? "" : userProvidedName);
         fields.put("node", QueueOwner.parse(owner).node().value());
-        fields.put("client_properties", EventArgumentFormatter.of(now.clientProperties()));
+        fields.put("client_properties", EventArgumentFormatter.format(stats.clientProperties()));
         return fields;
     }
 
-    private static Map<String, Object> socket(Endpoints endpoints) {
+    private static Map<String, Object> socketFields(Endpoints endpoints) {
         Map<String, Object> fields = new HashMap<>();
-        fields.put("protocol", endpoints.protocol().inEvents());
-        fields.put("host", numbers(endpoints.local().getAddress()));
+        fields.put("protocol", endpoints.protocol().eventName());
+        fields.put("host", toErlangTuple(endpoints.local().getAddress()));
         fields.put("port", (long) endpoints.local().getPort());
-        fields.put("peer_host", numbers(endpoints.remote().getAddress()));
+        fields.put("peer_host", toErlangTuple(endpoints.remote().getAddress()));
         fields.put("peer_port", (long) endpoints.remote().getPort());
         fields.put("ssl", endpoints.tls() != null);
         return fields;
     }
 
     /** An address as RabbitMQ writes it: {@code {127,0,0,1}}, or the eight numbers of an IPv6 address. */
-    static String numbers(InetAddress address) {
+    static String toErlangTuple(InetAddress address) {
         ByteBuffer bytes = ByteBuffer.wrap(address.getAddress());
-        boolean isOld = bytes.remaining() == 4;
-        StringJoiner numbers = new StringJoiner(",", "{", "}");
+        boolean isIpv4 = bytes.remaining() == 4;
+        StringJoiner tuple = new StringJoiner(",", "{", "}");
         while (bytes.hasRemaining()) {
-            numbers.add(String.valueOf(isOld ? bytes.get() & 0xff : bytes.getShort() & 0xffff));
+            tuple.add(String.valueOf(isIpv4 ? bytes.get() & 0xff : bytes.getShort() & 0xffff));
         }
-        return numbers.toString();
+        return tuple.toString();
     }
 
-    private static Map<String, Object> certificate(@Nullable TlsSession tls) {
+    private static Map<String, Object> tlsFields(@Nullable TlsSession tls) {
         TlsSession.Peer peer = tls == null ? null : tls.peer();
         return Map.of(
                 "ssl_protocol", tls == null ? "" : tls.protocol(),
@@ -123,11 +123,11 @@ final class ClientEvents implements ConnectionContext.LifecycleListener {
     }
 
     @Override
-    public void channelOpened(ConnectionContext connection, int number) {
-        BrokerEvents to = wanted();
-        if (to != null) {
+    public void onChannelOpened(ConnectionContext connection, int number) {
+        BrokerEvents target = activeTarget();
+        if (target != null) {
             String user = connection.login().user().value();
-            to.publish(
+            target.publish(
                     "channel.created",
                     Map.of(
                             "pid",
@@ -142,21 +142,21 @@ final class ClientEvents implements ConnectionContext.LifecycleListener {
                             user,
                             "vhost",
                             connection.vhost().name().value(),
-                            AUTHOR,
+                            USER_FIELD,
                             user));
         }
     }
 
     @Override
-    public void channelClosed(ConnectionContext connection, int number) {
-        BrokerEvents to = wanted();
-        if (to != null) {
-            to.publish(
+    public void onChannelClosed(ConnectionContext connection, int number) {
+        BrokerEvents target = activeTarget();
+        if (target != null) {
+            target.publish(
                     "channel.closed",
                     Map.of(
                             "pid",
                             channelId(connection, number),
-                            AUTHOR,
+                            USER_FIELD,
                             connection.login().user().value()));
         }
     }
@@ -166,35 +166,35 @@ final class ClientEvents implements ConnectionContext.LifecycleListener {
     }
 
     @Override
-    public void consumerCreated(
+    public void onConsumerCreated(
             ConnectionContext connection, int channel, QueueName queue, SubscriptionOptions options, boolean isNoAck) {
-        BrokerEvents to = wanted();
-        if (to != null) {
-            Map<String, Object> fields = consumer(connection, channel, queue, options.consumerTag());
+        BrokerEvents target = activeTarget();
+        if (target != null) {
+            Map<String, Object> fields = consumerFields(connection, channel, queue, options.consumerTag());
             fields.put("exclusive", options.isExclusive());
             fields.put("ack_required", !isNoAck);
             fields.put("prefetch_count", (long) options.prefetch());
-            fields.put("arguments", EventArgumentFormatter.of(options.arguments()));
-            to.publish("consumer.created", fields);
+            fields.put("arguments", EventArgumentFormatter.format(options.arguments()));
+            target.publish("consumer.created", fields);
         }
     }
 
     @Override
-    public void consumerDeleted(ConnectionContext connection, int channel, QueueName queue, String consumerTag) {
-        BrokerEvents to = wanted();
-        if (to != null) {
-            to.publish("consumer.deleted", consumer(connection, channel, queue, consumerTag));
+    public void onConsumerDeleted(ConnectionContext connection, int channel, QueueName queue, String consumerTag) {
+        BrokerEvents target = activeTarget();
+        if (target != null) {
+            target.publish("consumer.deleted", consumerFields(connection, channel, queue, consumerTag));
         }
     }
 
-    private static Map<String, Object> consumer(
+    private static Map<String, Object> consumerFields(
             ConnectionContext connection, int channel, QueueName queue, String consumerTag) {
         Map<String, Object> fields = new HashMap<>();
         fields.put("consumer_tag", consumerTag);
         fields.put("queue", queue.value());
         fields.put("vhost", queue.vhost().value());
         fields.put("channel", channelId(connection, channel));
-        fields.put(AUTHOR, connection.login().user().value());
+        fields.put(USER_FIELD, connection.login().user().value());
         return fields;
     }
 }

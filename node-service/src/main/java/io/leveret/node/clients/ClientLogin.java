@@ -30,21 +30,21 @@ import org.jspecify.annotations.Nullable;
 /** The way of one client into a vhost, and out again: login, permission, limits and listing. Used on its event loop. */
 public final class ClientLogin {
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
-    private static final int SHOWN_LETTERS_MAX = 255;
+    private static final int MAX_LOGGED_CHARS = 255;
     /** A later expiry would overflow the timer. */
-    private static final long EXPIRY_MILLIS_MAX = Duration.ofDays(36_500).toMillis();
+    private static final long MAX_EXPIRY_MILLIS = Duration.ofDays(36_500).toMillis();
 
     private final ClientServer server;
     private final BrokerServices services;
     private final ConnectionRegistry registry;
     private final Endpoints endpoints;
     private final SerialExecutor executor;
-    private final LoginCallback visitor;
+    private final LoginCallback callback;
     private AdmissionController.@Nullable Permit permit;
-    private @Nullable PermissionChecker rights;
-    private final LoginDelay held;
-    private Cancellable expiry = () -> {};
-    private boolean hasLeft;
+    private @Nullable PermissionChecker permissionChecker;
+    private final LoginDelay loginDelay;
+    private Cancellable expiryTimer = () -> {};
+    private boolean isReleased;
 
     public enum RejectionReason {
         /** The node is stopping, paused or in maintenance. */
@@ -58,177 +58,186 @@ public final class ClientLogin {
     /** The protocol's handshake. */
     public interface LoginCallback {
         /** Whether the connection still waits to get in. */
-        boolean isEntering();
+        boolean isAwaitingAdmission();
 
         void refuse(RejectionReason kind, String reason);
 
-        void failed(Throwable thrown);
+        void onLoginError(Throwable failure);
     }
 
-    public ClientLogin(ClientServer server, Endpoints endpoints, SerialExecutor executor, LoginCallback visitor) {
+    public ClientLogin(ClientServer server, Endpoints endpoints, SerialExecutor executor, LoginCallback callback) {
         this.server = server;
         this.services = server.services();
         this.registry = server.connections();
         this.endpoints = endpoints;
         this.executor = executor;
-        this.visitor = visitor;
-        this.held = new LoginDelay(services.authenticator(), endpoints.remote().getAddress(), executor, server.clock());
+        this.callback = callback;
+        this.loginDelay =
+                new LoginDelay(services.authenticator(), endpoints.remote().getAddress(), executor, server.clock());
     }
 
     /** Text from the client for the log: on one line, and cut when it is long. */
-    public static String shown(String words) {
-        String start = words.length() > SHOWN_LETTERS_MAX ? words.substring(0, SHOWN_LETTERS_MAX) + "…" : words;
-        return CONTROL_CHARACTER.matcher(start).replaceAll(" ");
+    public static String sanitizeForLog(String text) {
+        String truncated = text.length() > MAX_LOGGED_CHARS ? text.substring(0, MAX_LOGGED_CHARS) + "…" : text;
+        return CONTROL_CHARACTER.matcher(truncated).replaceAll(" ");
     }
 
     /**
      * @param password null for the user of the client's certificate
-     * @param then gets null for wrong credentials; the protocol answers those through {@link LoginDelay}
+     * @param onResult gets null for wrong credentials; the protocol answers those through {@link LoginDelay}
      */
-    public void logIn(String mechanism, String user, byte @Nullable [] password, Consumer<@Nullable Login> then) {
+    public void logIn(String mechanism, String user, byte @Nullable [] password, Consumer<@Nullable Login> onResult) {
         Authenticator authenticator = services.authenticator();
-        InetAddress from = endpoints.remote().getAddress();
+        InetAddress clientAddress = endpoints.remote().getAddress();
         await(
-                authenticator.logIn(user, password, from),
-                found -> {
-                    String name = found == null ? user : found.user().value();
-                    authenticator.attempts().count(endpoints.protocol().inMetrics(), from, name, found != null);
-                    String error = found == null ? "user '" + shown(user) + "' - invalid credentials" : null;
-                    registry.events().loggedIn(endpoints, mechanism, shown(name), error);
-                    then.accept(found);
+                authenticator.logIn(user, password, clientAddress),
+                login -> {
+                    String name = login == null ? user : login.user().value();
+                    authenticator
+                            .attempts()
+                            .recordAttempt(endpoints.protocol().metricLabel(), clientAddress, name, login != null);
+                    String error = login == null ? "user '" + sanitizeForLog(user) + "' - invalid credentials" : null;
+                    registry.events().onLogin(endpoints, mechanism, sanitizeForLog(name), error);
+                    onResult.accept(login);
                 },
-                thrown -> notChecked(user, thrown));
+                failure -> onLoginCheckFailed(user, failure));
     }
 
     /** Counts a login that names no user. */
-    public void failedWithoutUser() {
+    public void recordFailureWithoutUser() {
         services.authenticator()
-                .failedWithoutUser(
-                        endpoints.protocol().inMetrics(), endpoints.remote().getAddress());
+                .recordAnonymousFailure(
+                        endpoints.protocol().metricLabel(), endpoints.remote().getAddress());
     }
 
-    private void notChecked(String user, Throwable thrown) {
-        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-        String refusal = registry.refusal();
+    private void onLoginCheckFailed(String user, Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        String refusal = registry.refusalReason();
         if (refusal != null) {
-            visitor.refuse(RejectionReason.NODE_CLOSED, refusal);
+            callback.refuse(RejectionReason.NODE_CLOSED, refusal);
         } else if (cause instanceof BackendUnavailableException) {
             // Only failures delay it, such as guesses at the password of an internal user.
-            Runnable answer = () -> visitor.refuse(RejectionReason.OVERLOADED, String.valueOf(cause.getMessage()));
-            held.holdLogin(user, 0, answer, answer);
+            Runnable respond = () -> callback.refuse(RejectionReason.OVERLOADED, String.valueOf(cause.getMessage()));
+            loginDelay.delayLoginFailure(user, 0, respond, respond);
         } else if (cause instanceof LoginsOverloadedException) {
-            visitor.refuse(RejectionReason.OVERLOADED, String.valueOf(cause.getMessage()));
+            callback.refuse(RejectionReason.OVERLOADED, String.valueOf(cause.getMessage()));
         } else {
-            visitor.failed(thrown);
+            callback.onLoginError(failure);
         }
     }
 
     /** @param clientProperties what the node keeps of the client, and counts for its heap */
-    public void enter(Login who, String name, Map<String, ?> clientProperties, Consumer<VirtualHost> then) {
-        String refusal = registry.refusal();
+    public void openVhost(
+            Login login, String vhostName, Map<String, ?> clientProperties, Consumer<VirtualHost> onResult) {
+        String refusal = registry.refusalReason();
         if (refusal != null) {
-            visitor.refuse(RejectionReason.NODE_CLOSED, refusal);
+            callback.refuse(RejectionReason.NODE_CLOSED, refusal);
             return;
         }
         await(
-                name.isEmpty()
+                vhostName.isEmpty()
                         ? CompletableFuture.<@Nullable VirtualHost>completedStage(null)
-                        : services.vhosts().lookUp(new VhostName(name)),
+                        : services.vhosts().lookUp(new VhostName(vhostName)),
                 vhost -> {
                     if (vhost == null) {
-                        visitor.refuse(RejectionReason.NOT_ALLOWED, "vhost " + name + " not found");
+                        callback.refuse(RejectionReason.NOT_ALLOWED, "vhost " + vhostName + " not found");
                         return;
                     }
-                    PermissionChecker own = services.authenticator().rightsOf(who);
-                    rights = own;
-                    Runnable check = () -> checkAccess(own, vhost, () -> admit(who, vhost, clientProperties, then));
-                    if (!who.hasInternalRights() || services.permissions().mayEnter(who.user(), vhost.name())) {
+                    PermissionChecker checker = services.authenticator().checkerFor(login);
+                    permissionChecker = checker;
+                    Runnable check =
+                            () -> checkAccess(checker, vhost, () -> admit(login, vhost, clientProperties, onResult));
+                    if (!login.hasInternalPermissions()
+                            || services.permissions().hasVhostAccess(login.user(), vhost.name())) {
                         check.run();
                     } else {
                         // Another node may have granted the permission just now.
-                        await(vhost.upToDate(), nothing -> check.run(), thrown -> check.run());
+                        await(vhost.catchUp(), ignored -> check.run(), failure -> check.run());
                     }
                 },
-                thrown -> visitor.refuse(RejectionReason.INTERNAL_ERROR, "vhost " + name + " could not be looked up"));
+                failure -> callback.refuse(
+                        RejectionReason.INTERNAL_ERROR, "vhost " + vhostName + " could not be looked up"));
     }
 
-    private void checkAccess(PermissionChecker own, VirtualHost vhost, Runnable then) {
+    private void checkAccess(PermissionChecker checker, VirtualHost vhost, Runnable onResult) {
         try {
-            own.enter(vhost.name());
+            checker.checkVhostAccess(vhost.name());
         } catch (AuthorizationPendingException pending) {
-            await(pending.answered(), nothing -> checkAccess(own, vhost, then), visitor::failed);
+            await(pending.completion(), ignored -> checkAccess(checker, vhost, onResult), callback::onLoginError);
             return;
-        } catch (AccessRefusedException refused) {
-            visitor.refuse(
-                    refused.outage() == null ? RejectionReason.NOT_ALLOWED : RejectionReason.OVERLOADED,
-                    String.valueOf(refused.getMessage()));
+        } catch (AccessRefusedException e) {
+            callback.refuse(
+                    e.outage() == null ? RejectionReason.NOT_ALLOWED : RejectionReason.OVERLOADED,
+                    String.valueOf(e.getMessage()));
             return;
         }
-        then.run();
+        onResult.run();
     }
 
-    private void admit(Login who, VirtualHost vhost, Map<String, ?> clientProperties, Consumer<VirtualHost> then) {
-        permit = registry.admission().connection(who.user(), vhost.name(), clientProperties, executor);
+    private void admit(
+            Login login, VirtualHost vhost, Map<String, ?> clientProperties, Consumer<VirtualHost> onResult) {
+        permit = registry.admission().requestConnection(login.user(), vhost.name(), clientProperties, executor);
         await(
                 permit.decision(),
                 refusal -> {
                     if (refusal == null) {
-                        then.accept(vhost);
+                        onResult.accept(vhost);
                     } else {
-                        visitor.refuse(RejectionReason.NOT_ALLOWED, refusal);
+                        callback.refuse(RejectionReason.NOT_ALLOWED, refusal);
                     }
                 },
-                visitor::failed);
+                callback::onLoginError);
     }
 
     private <T extends @Nullable Object> void await(
-            CompletionStage<T> stage, Consumer<T> then, Consumer<Throwable> onFailure) {
-        stage.whenComplete((value, thrown) -> executor.run(() -> {
-            if (visitor.isEntering() && thrown == null) {
-                then.accept(value);
-            } else if (visitor.isEntering()) {
-                onFailure.accept(thrown);
+            CompletionStage<T> stage, Consumer<T> onResult, Consumer<Throwable> onFailure) {
+        stage.whenComplete((value, failure) -> executor.run(() -> {
+            if (callback.isAwaitingAdmission() && failure == null) {
+                onResult.accept(value);
+            } else if (callback.isAwaitingAdmission()) {
+                onFailure.accept(failure);
             }
         }));
     }
 
     /** What the channels of the client share, once it has entered. */
-    public ConnectionContext context(Login who, VirtualHost vhost, SendBuffer out, ReadingGate reading) {
+    public ConnectionContext createContext(
+            Login login, VirtualHost vhost, SendBuffer sendBuffer, ReadingGate readingGate) {
         return new ConnectionContext(
                 endpoints.name(),
-                server.nextOwner(),
-                who,
-                vhost.by(who.user().value()),
-                Objects.requireNonNull(rights, "a context without having entered"),
+                server.nextOwnerId(),
+                login,
+                vhost.asUser(login.user().value()),
+                Objects.requireNonNull(permissionChecker, "a context without having entered"),
                 executor,
                 server.clock(),
-                out,
-                reading,
-                reading.window(),
+                sendBuffer,
+                readingGate,
+                readingGate.window(),
                 server.limits(),
                 registry.admission(),
                 registry.events());
     }
 
     /** Lists the connection. */
-    public void opened(OpenConnection connection, ConnectionContext context) {
+    public void onOpened(OpenConnection connection, ConnectionContext context) {
         UserName user = context.login().user();
         VhostName vhost = context.vhost().name();
-        registry.opened(connection);
-        closeAfterExpiry(connection, context.login());
-        if (context.login().hasInternalRights() && !services.permissions().mayEnter(user, vhost)) {
+        registry.register(connection);
+        scheduleCloseAtExpiry(connection, context.login());
+        if (context.login().hasInternalPermissions() && !services.permissions().hasVhostAccess(user, vhost)) {
             // Access was withdrawn after it was checked, and before the registry could close this connection.
-            connection.force("access of user '" + user + "' to vhost '" + vhost + "' was withdrawn");
+            connection.forceClose("access of user '" + user + "' to vhost '" + vhost + "' was withdrawn");
         }
     }
 
-    private void closeAfterExpiry(OpenConnection connection, Login login) {
-        expiry.cancel();
-        if (login.expires() && !hasLeft) {
+    private void scheduleCloseAtExpiry(OpenConnection connection, Login login) {
+        expiryTimer.cancel();
+        if (login.expires() && !isReleased) {
             long expiresAt = login.account().expiresAtMillis();
-            long millis = Math.min(expiresAt - server.clock().currentTimeMillis(), EXPIRY_MILLIS_MAX);
-            expiry = executor.schedule(
-                    () -> connection.force(
+            long millis = Math.min(expiresAt - server.clock().currentTimeMillis(), MAX_EXPIRY_MILLIS);
+            expiryTimer = executor.schedule(
+                    () -> connection.forceClose(
                             "the token of user '" + login.user() + "' expired at " + Instant.ofEpochMilli(expiresAt)
                                     + ". Reconnect with a new token, or in AMQP renew it with update-secret"),
                     services.authenticator().expiryGrace().plusMillis(millis).toNanos());
@@ -238,29 +247,29 @@ public final class ClientLogin {
     /**
      * Takes a new token for an open connection. A password does not expire, so there is nothing to renew or to refuse.
      *
-     * @param then gets the reason of a refusal, or null
-     * @param notChecked gets the reason why nothing is known about the token
+     * @param onResult gets the reason of a refusal, or null
+     * @param onCheckFailed gets the reason why nothing is known about the token
      */
     public void updateSecret(
             OpenConnection connection,
             ConnectionContext context,
             byte[] secret,
-            Consumer<@Nullable String> then,
-            Consumer<String> notChecked) {
-        Login before = context.login();
-        if (!before.link().takesTokens()) {
-            then.accept(null);
+            Consumer<@Nullable String> onResult,
+            Consumer<String> onCheckFailed) {
+        Login currentLogin = context.login();
+        if (!currentLogin.link().usesTokens()) {
+            onResult.accept(null);
             return;
         }
         LoginChain.Attempt attempt =
                 new LoginChain.Attempt("", secret, endpoints.remote().getAddress());
         services.authenticator()
-                .logIn(attempt, before.link()::equals)
-                .whenComplete((login, thrown) -> executor.run(() -> {
-                    if (thrown == null) {
-                        then.accept(renew(connection, context, login));
+                .logIn(attempt, currentLogin.link()::equals)
+                .whenComplete((login, failure) -> executor.run(() -> {
+                    if (failure == null) {
+                        onResult.accept(renew(connection, context, login));
                     } else {
-                        notChecked.accept(Causes.describe(thrown));
+                        onCheckFailed.accept(Causes.describe(failure));
                     }
                 }));
     }
@@ -272,28 +281,28 @@ public final class ClientLogin {
             return "the new token is for user '" + login.user() + "', and the connection for '"
                     + context.login().user() + "'";
         }
-        AccessCheck vhost = AccessCheck.vhost(context.vhost().name(), login.peerHost());
-        if (Boolean.FALSE.equals(services.authenticator().backendRights(login).known(vhost))) {
-            return "the new token gives no access to vhost '" + vhost.vhost() + "'";
+        AccessCheck accessCheck = AccessCheck.vhost(context.vhost().name(), login.peerHost());
+        if (Boolean.FALSE.equals(services.authenticator().authorizerFor(login).checkLocally(accessCheck))) {
+            return "the new token gives no access to vhost '" + accessCheck.vhost() + "'";
         }
-        context.rights().renew(services.authenticator().rightsOf(login));
-        closeAfterExpiry(connection, login);
+        context.permissionChecker().renew(services.authenticator().checkerFor(login));
+        scheduleCloseAtExpiry(connection, login);
         return null;
     }
 
     /** The connection ends, and no longer counts for limits. Any number of times. */
-    public void leave() {
-        hasLeft = true;
-        held.forget();
-        expiry.cancel();
+    public void release() {
+        isReleased = true;
+        loginDelay.cancel();
+        expiryTimer.cancel();
         if (permit != null) {
             permit.release();
         }
     }
 
     /** The socket of a listed connection is closed: its exclusive queues go. */
-    public void closed(OpenConnection connection, ConnectionContext context) {
-        registry.closed(connection);
-        context.vhost().closeOwner(context.owner());
+    public void onClosed(OpenConnection connection, ConnectionContext context) {
+        registry.unregister(connection);
+        context.vhost().deleteExclusiveQueues(context.owner());
     }
 }

@@ -14,32 +14,32 @@ public interface ClientProtocol {
     /**
      * What a protocol is called.
      *
-     * @param inEvents as RabbitMQ writes it there
-     * @param inMetrics the label of its login attempts
+     * @param eventName as RabbitMQ writes it there
+     * @param metricLabel the label of its login attempts
      */
-    record DisplayNames(String inLogs, String inListings, String inEvents, String inMetrics) {}
+    record DisplayNames(String logName, String listingName, String eventName, String metricLabel) {}
 
     /** The protocol's side of one socket. Used on the socket's event loop. */
     interface Connection {
         /** Handles the complete frames in the buffer; an incomplete one stays there. */
-        void received(ByteBuf in, int newBytes);
+        void onBytesReceived(ByteBuf in, int newBytes);
 
         /** The socket accepts more bytes again. */
-        void writable();
+        void onWritable();
 
         /** Tells the client of an unexpected error, and closes. */
-        void broken();
+        void closeWithInternalError();
 
         /**
          * The {@link DrainTimeout} with which the connection outlives its socket to process what it has read; 0 if nothing is
          * left. It gets the buffered bytes again when its {@link ReadingGate} resumes.
          */
-        long drainNanos(boolean hasBufferedBytes);
+        long drainTimeoutNanos(boolean hasBufferedBytes);
 
-        ReadingGate reading();
+        ReadingGate readingGate();
 
         /** The socket is closed, and its bytes are processed or discarded. Called once. */
-        void disconnected();
+        void onDisconnected();
     }
 
     DisplayNames names();

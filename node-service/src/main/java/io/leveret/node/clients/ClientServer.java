@@ -36,22 +36,22 @@ public final class ClientServer implements AutoCloseable {
      * A read is large enough for many messages. Each socket is read once in a batch, and a consumer may be sent more than
      * that. So a fast publisher cannot outrun a consumer by taking the time of their loop.
      */
-    private static final RecvByteBufAllocator READ_SIZES =
+    private static final RecvByteBufAllocator RECEIVE_BUFFER_ALLOCATOR =
             new AdaptiveRecvByteBufAllocator(1 << 10, 2 << 10, 128 << 10).maxMessagesPerRead(1);
 
     /** A TLS handshake that takes longer is given up. */
-    private static final int TLS_HANDSHAKE_SECONDS_MAX = 5;
+    private static final int TLS_HANDSHAKE_TIMEOUT_SECONDS = 5;
 
     private final ServerLimits limits;
     private final String ownerPrefix;
     private final BrokerServices services;
     private final EventLoops loops;
     private final NodeClock clock;
-    private final FaultHandler faults;
+    private final FaultHandler faultHandler;
     private final ConnectionRegistry registry;
 
     private final AdmissionController admission;
-    private final AcceptLimit limit = AcceptLimit.ofProcess();
+    private final AcceptLimit acceptLimit = AcceptLimit.ofProcess();
     private final List<ClientProtocol> protocols = new ArrayList<>();
     private final List<Channel> listeners = new ArrayList<>();
     private final Set<Integer> failedPorts = ConcurrentHashMap.newKeySet();
@@ -65,20 +65,20 @@ public final class ClientServer implements AutoCloseable {
             BrokerServices services,
             EventLoops loops,
             NodeClock clock,
-            FaultHandler faults) {
+            FaultHandler faultHandler) {
         this.limits = limits;
         this.ownerPrefix = ownerPrefix;
         this.services = services;
         this.loops = loops;
         this.clock = clock;
-        this.faults = faults;
+        this.faultHandler = faultHandler;
         this.admission =
                 new AdmissionController(limits, services.permissions(), services.usage(), ownerPrefix.hashCode());
         this.registry = new ConnectionRegistry(admission);
     }
 
     /** Adds a protocol, before {@link #start}. */
-    public synchronized void serve(ClientProtocol protocol) {
+    public synchronized void addProtocol(ClientProtocol protocol) {
         protocols.add(protocol);
     }
 
@@ -94,18 +94,19 @@ public final class ClientServer implements AutoCloseable {
         return limits;
     }
 
-    String nextOwner() {
+    String nextOwnerId() {
         return ownerPrefix + "/" + registry.nextSerial();
     }
 
     /** The estimated heap of all connections, channels and consumers. Any thread. */
-    public long clientBytes() {
+    public long clientHeapBytes() {
         return admission.heapBytes();
     }
 
     /** Lets clients take only the heap that definitions of this size leave. */
     public void shareHeapWith(LongSupplier definitionBytes) {
-        admission.limitHeap(() -> HeapBudget.CLIENTS.beside(definitionBytes.getAsLong(), HeapBudget.heapBytes()));
+        admission.limitHeap(
+                () -> HeapBudget.CLIENTS.limitGivenUsage(definitionBytes.getAsLong(), HeapBudget.heapBytes()));
     }
 
     /** The connections of this server. */
@@ -125,7 +126,7 @@ public final class ClientServer implements AutoCloseable {
             if (Networks.ALL.equals(protocol.proxies())) {
                 LOG.warn(
                         "the PROXY protocol is on, and whoever reaches the {} ports can claim any client address. List your proxies in LEVERET_TRUSTED_PROXIES",
-                        protocol.names().inLogs());
+                        protocol.names().logName());
             }
             for (InetSocketAddress address : protocol.addresses()) {
                 port = listen(protocol, address, null);
@@ -143,21 +144,23 @@ public final class ClientServer implements AutoCloseable {
      *
      * @throws IllegalStateException when a port is taken; all stay closed then
      */
-    public synchronized void setSuspended(boolean isWanted) {
-        if (isWanted && !listeners.isEmpty()) {
+    public synchronized void setSuspended(boolean suspend) {
+        if (suspend && !listeners.isEmpty()) {
             closeListeners();
             isSuspended = true;
             LOG.warn(
                     "{} listeners are suspended: run resume_listeners to accept connections again",
-                    protocols.stream().map(each -> each.names().inLogs()).collect(Collectors.joining(" and ")));
-        } else if (!isWanted && isSuspended) {
+                    protocols.stream()
+                            .map(protocol -> protocol.names().logName())
+                            .collect(Collectors.joining(" and ")));
+        } else if (!suspend && isSuspended) {
             start();
             isSuspended = false;
         }
     }
 
     /** Whether an {@linkplain ClientProtocol#isOptional optional} protocol could not open this port. Any thread. */
-    public boolean hasFailed(int port) {
+    public boolean failedToBind(int port) {
         return failedPorts.contains(port);
     }
 
@@ -179,11 +182,11 @@ public final class ClientServer implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.RECVBUF_ALLOCATOR, READ_SIZES)
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, RECEIVE_BUFFER_ALLOCATOR)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel socket) {
-                        limit.accepted(socket);
+                        acceptLimit.onAccepted(socket);
                         Networks proxies = protocol.proxies();
                         if (proxies == null) {
                             addHandlers(socket, protocol, tls);
@@ -194,22 +197,22 @@ public final class ClientServer implements AutoCloseable {
                         }
                     }
                 });
-        ChannelFuture binding = bootstrap.bind(address).awaitUninterruptibly();
-        if (!binding.isSuccess()) {
-            ListenException fault = new ListenException(protocol.names().inLogs(), address, binding.cause());
+        ChannelFuture bindFuture = bootstrap.bind(address).awaitUninterruptibly();
+        if (!bindFuture.isSuccess()) {
+            ListenException error = new ListenException(protocol.names().logName(), address, bindFuture.cause());
             if (!protocol.isOptional()) {
                 closeListeners();
-                throw fault;
+                throw error;
             }
-            LOG.warn("{}. The node runs without this port until you restart it", fault.getMessage());
+            LOG.warn("{}. The node runs without this port until you restart it", error.getMessage());
             failedPorts.add(address.getPort());
             return 0;
         }
-        Channel bound = binding.channel();
-        listeners.add(bound);
-        limit.add(bound);
-        int port = ((InetSocketAddress) bound.localAddress()).getPort();
-        LOG.info("listening for {}{} on port {}", protocol.names().inLogs(), tls == null ? "" : " with TLS", port);
+        Channel listener = bindFuture.channel();
+        listeners.add(listener);
+        acceptLimit.add(listener);
+        int port = ((InetSocketAddress) listener.localAddress()).getPort();
+        LOG.info("listening for {}{} on port {}", protocol.names().logName(), tls == null ? "" : " with TLS", port);
         return port;
     }
 
@@ -218,21 +221,22 @@ public final class ClientServer implements AutoCloseable {
             socket.pipeline().addLast(tlsHandler(tls)).addLast(new TlsHandshakeHandler());
         }
         protocol.addHandlers(socket.pipeline());
-        socket.pipeline().addLast(new SocketHandler(executor -> protocol.open(socket, executor, this), loops, faults));
+        socket.pipeline()
+                .addLast(new SocketHandler(executor -> protocol.open(socket, executor, this), loops, faultHandler));
     }
 
     private static SslHandler tlsHandler(TlsConfig tls) {
-        SSLEngine engine = tls.contexts().get().createSSLEngine();
+        SSLEngine engine = tls.contextSupplier().get().createSSLEngine();
         engine.setUseClientMode(false);
         TlsProtocols.restrict(engine);
         engine.setEnabledProtocols(tls.versions().toArray(String[]::new));
         switch (tls.clientCertificates()) {
-            case NEEDED -> engine.setNeedClientAuth(true);
-            case WANTED -> engine.setWantClientAuth(true);
+            case REQUIRED -> engine.setNeedClientAuth(true);
+            case OPTIONAL -> engine.setWantClientAuth(true);
             default -> engine.setWantClientAuth(false);
         }
-        SslHandler handler = new SslHandler(engine, tls.handshakes());
-        handler.setHandshakeTimeout(TLS_HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
+        SslHandler handler = new SslHandler(engine, tls.handshakeExecutor());
+        handler.setHandshakeTimeout(TLS_HANDSHAKE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         return handler;
     }
 
@@ -244,8 +248,8 @@ public final class ClientServer implements AutoCloseable {
     }
 
     private void closeListeners() {
-        listeners.forEach(limit::remove);
-        listeners.forEach(each -> each.close().syncUninterruptibly());
+        listeners.forEach(acceptLimit::remove);
+        listeners.forEach(channel -> channel.close().syncUninterruptibly());
         listeners.clear();
     }
 }

@@ -18,9 +18,9 @@ public final class ClientTotals {
         DROPPED,
         DELIVERED,
         DELIVERED_NO_ACK,
-        GOT,
-        GOT_NO_ACK,
-        GOT_EMPTY,
+        GETS,
+        GETS_NO_ACK,
+        EMPTY_GETS,
         ACKED,
         REDELIVERED,
         RECEIVED_BYTES,
@@ -39,12 +39,12 @@ public final class ClientTotals {
     }
 
     /** A publish without a channel. */
-    void published(int queues) {
+    void recordPublish(int queueCount) {
         sums.incrementAndGet(Total.PUBLISHED.ordinal());
-        sums.addAndGet(Total.ROUTED.ordinal(), queues);
+        sums.addAndGet(Total.ROUTED.ordinal(), queueCount);
     }
 
-    Contribution newShare() {
+    Contribution newContribution() {
         return new Contribution();
     }
 
@@ -61,9 +61,9 @@ public final class ClientTotals {
             update(Total.DROPPED, channel.droppedUnroutable());
             update(Total.DELIVERED, channel.delivered());
             update(Total.DELIVERED_NO_ACK, channel.deliveredNoAck());
-            update(Total.GOT, channel.got());
-            update(Total.GOT_NO_ACK, channel.gotNoAck());
-            update(Total.GOT_EMPTY, channel.gotEmpty());
+            update(Total.GETS, channel.gets());
+            update(Total.GETS_NO_ACK, channel.getsNoAck());
+            update(Total.EMPTY_GETS, channel.emptyGets());
             update(Total.ACKED, channel.acked());
             update(Total.REDELIVERED, channel.redelivered());
         }
@@ -76,10 +76,10 @@ public final class ClientTotals {
         }
 
         private void update(Total total, long count) {
-            int at = total.ordinal();
-            if (count > added[at]) {
-                sums.addAndGet(at, count - added[at]);
-                added[at] = count;
+            int index = total.ordinal();
+            if (count > added[index]) {
+                sums.addAndGet(index, count - added[index]);
+                added[index] = count;
             }
         }
     }

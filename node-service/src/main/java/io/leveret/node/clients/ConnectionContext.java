@@ -15,18 +15,18 @@ import io.leveret.node.runtime.SerialExecutor;
  *
  * @param name the connection's name in listings
  * @param owner the connection's id as the owner of exclusive queues
- * @param rights what the user may do in the vhost
+ * @param permissionChecker what the user may do in the vhost
  */
 public record ConnectionContext(
         String name,
         String owner,
         Login login,
         VirtualHost vhost,
-        PermissionChecker rights,
+        PermissionChecker permissionChecker,
         SerialExecutor executor,
         NodeClock clock,
-        SendBuffer out,
-        ReadingGate reading,
+        SendBuffer sendBuffer,
+        ReadingGate readingGate,
         PublishWindow window,
         ServerLimits limits,
         AdmissionController admission,
@@ -34,31 +34,31 @@ public record ConnectionContext(
 
     /** Hears of the channels and consumers of all connections. Called on the event loop of the connection. */
     public interface LifecycleListener {
-        void channelOpened(ConnectionContext connection, int channel);
+        void onChannelOpened(ConnectionContext connection, int channel);
 
-        void channelClosed(ConnectionContext connection, int channel);
+        void onChannelClosed(ConnectionContext connection, int channel);
 
         /** @param isNoAck whether the client does not acknowledge */
-        void consumerCreated(
+        void onConsumerCreated(
                 ConnectionContext connection,
                 int channel,
                 QueueName queue,
                 SubscriptionOptions options,
                 boolean isNoAck);
 
-        void consumerDeleted(ConnectionContext connection, int channel, QueueName queue, String consumerTag);
+        void onConsumerDeleted(ConnectionContext connection, int channel, QueueName queue, String consumerTag);
     }
 
     /** This connection and one of its channels, for traces. */
-    public Firehose.TraceContext tap(int channel) {
+    public Firehose.TraceContext traceContext(int channel) {
         return new Firehose.TraceContext(name, channel, login.user().value());
     }
 
-    public QueueName queue(String queue) {
+    public QueueName queueName(String queue) {
         return new QueueName(vhost.name(), queue);
     }
 
-    public ExchangeName exchange(String exchange) {
+    public ExchangeName exchangeName(String exchange) {
         return new ExchangeName(vhost.name(), exchange);
     }
 }

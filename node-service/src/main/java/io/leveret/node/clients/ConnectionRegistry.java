@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionRegistry {
     private final AdmissionController admission;
     private final ClientTotals totals = new ClientTotals();
-    private final Map<OpenConnection, ClientTotals.Contribution> shares = new ConcurrentHashMap<>();
-    private final Set<OpenConnection> open = shares.keySet();
+    private final Map<OpenConnection, ClientTotals.Contribution> contributions = new ConcurrentHashMap<>();
+    private final Set<OpenConnection> openConnections = contributions.keySet();
     private final AtomicLong serials = new AtomicLong();
     private final AtomicLong connectionsOpened = new AtomicLong();
     private final AtomicLong connectionsClosed = new AtomicLong();
@@ -36,11 +36,11 @@ public final class ConnectionRegistry {
     private final AtomicLong channelsClosed = new AtomicLong();
     private final ExchangeTotals exchanges = new ExchangeTotals();
     private final ClientEvents events = new ClientEvents();
-    private volatile @Nullable String refusal;
-    private boolean isForGood;
-    private volatile @Nullable String maintenance;
-    private volatile @Nullable String alarm;
-    private volatile Set<VhostName> switching = Set.of();
+    private volatile @Nullable String refusalReason;
+    private boolean isRefusalPermanent;
+    private volatile @Nullable String maintenanceReason;
+    private volatile @Nullable String alarmReason;
+    private volatile Set<VhostName> vhostsInSwitchover = Set.of();
 
     ConnectionRegistry(AdmissionController admission) {
         this.admission = admission;
@@ -50,31 +50,31 @@ public final class ConnectionRegistry {
     public record Churn(long connectionsOpened, long connectionsClosed, long channelsOpened, long channelsClosed) {}
 
     /** The publishes of channels that are closed, and those without a channel, by exchange. */
-    public Map<ExchangeName, PublishCounts> publishedBefore() {
-        return exchanges.all();
+    public Map<ExchangeName, PublishCounts> exchangeTotals() {
+        return exchanges.snapshot();
     }
 
     /** Counts a publish that came through no channel. */
-    public void published(VhostName vhost, String exchange, int queues) {
-        totals.published(queues);
-        exchanges.add(new ExchangeName(vhost, exchange), new PublishCounts(1, queues));
+    public void recordPublish(VhostName vhost, String exchange, int queueCount) {
+        totals.recordPublish(queueCount);
+        exchanges.add(new ExchangeName(vhost, exchange), new PublishCounts(1, queueCount));
     }
 
-    /** From now on {@link #publishedBefore} has only exchanges that exist. */
-    public void forgetDeletedExchanges(Definitions definitions) {
-        exchanges.follow(definitions);
+    /** From now on {@link #exchangeTotals} has only exchanges that exist. */
+    public void pruneDeletedExchanges(Definitions definitions) {
+        exchanges.listenForDeletions(definitions);
     }
 
     /** Every open connection. Connections in their handshake are not listed. */
     public CompletionStage<List<ConnectionStatistics>> connections() {
-        return ask(connection -> List.of(report(connection)));
+        return queryAll(connection -> List.of(collectStatistics(connection)));
     }
 
-    private ConnectionStatistics report(OpenConnection connection) {
+    private ConnectionStatistics collectStatistics(OpenConnection connection) {
         ConnectionStatistics statistics = connection.statistics();
-        ClientTotals.Contribution share = shares.get(connection);
-        if (share != null) {
-            share.update(statistics);
+        ClientTotals.Contribution contribution = contributions.get(connection);
+        if (contribution != null) {
+            contribution.update(statistics);
         }
         return statistics;
     }
@@ -86,26 +86,27 @@ public final class ConnectionRegistry {
 
     /** Every channel of every connection. */
     public CompletionStage<List<ChannelStatistics>> channels() {
-        return ask(OpenConnection::channelStatistics);
+        return queryAll(OpenConnection::channelStatistics);
     }
 
     /** A connection by its name in listings. */
     public record ConnectionInfo(String name, String peerHost, int peerPort) {}
 
     /** Finds the open connections of this node that own exclusive queues under these ids. */
-    public Map<String, ConnectionInfo> owners(Set<String> ids) {
-        Map<String, ConnectionInfo> found = new HashMap<>();
+    public Map<String, ConnectionInfo> findByOwnerIds(Set<String> ids) {
+        Map<String, ConnectionInfo> result = new HashMap<>();
         if (!ids.isEmpty()) {
-            for (OpenConnection each : open) {
-                if (ids.contains(each.owner())) {
-                    InetSocketAddress remote = each.endpoints().remote();
-                    found.put(
-                            each.owner(),
-                            new ConnectionInfo(each.name(), remote.getAddress().getHostAddress(), remote.getPort()));
+            for (OpenConnection connection : openConnections) {
+                if (ids.contains(connection.owner())) {
+                    InetSocketAddress remote = connection.endpoints().remote();
+                    result.put(
+                            connection.owner(),
+                            new ConnectionInfo(
+                                    connection.name(), remote.getAddress().getHostAddress(), remote.getPort()));
                 }
             }
         }
-        return found;
+        return result;
     }
 
     /** The connections and channels of this node that count for the limits of a user and a vhost. */
@@ -114,8 +115,8 @@ public final class ConnectionRegistry {
     }
 
     /** From now on logins, connections, channels and consumers cause events. */
-    public void publishEvents(BrokerEvents to) {
-        events.publishTo(to);
+    public void publishEvents(BrokerEvents target) {
+        events.publishTo(target);
     }
 
     ClientEvents events() {
@@ -128,7 +129,7 @@ public final class ConnectionRegistry {
 
     /** How many connections are open. */
     public int size() {
-        return open.size();
+        return openConnections.size();
     }
 
     public Churn churn() {
@@ -136,22 +137,22 @@ public final class ConnectionRegistry {
     }
 
     /** Asks each connection on its event loop. One that fails to answer is closed, and adds nothing. */
-    public <T> CompletionStage<List<T>> ask(Function<OpenConnection, List<T>> question) {
-        List<CompletableFuture<List<T>>> answers = new ArrayList<>();
-        for (OpenConnection each : open) {
-            CompletableFuture<List<T>> answer = new CompletableFuture<>();
-            answers.add(answer);
-            each.executor().run(() -> {
-                List<T> found = List.of();
+    public <T> CompletionStage<List<T>> queryAll(Function<OpenConnection, List<T>> query) {
+        List<CompletableFuture<List<T>>> futures = new ArrayList<>();
+        for (OpenConnection connection : openConnections) {
+            CompletableFuture<List<T>> future = new CompletableFuture<>();
+            futures.add(future);
+            connection.executor().run(() -> {
+                List<T> result = List.of();
                 try {
-                    found = question.apply(each);
+                    result = query.apply(connection);
                 } finally {
-                    answer.complete(found);
+                    future.complete(result);
                 }
             });
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApply(nothing -> answers.stream()
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .thenApply(ignored -> futures.stream()
                         .map(CompletableFuture::join)
                         .flatMap(Collection::stream)
                         .toList());
@@ -159,50 +160,52 @@ public final class ConnectionRegistry {
 
     /** Closes one connection with reply code 320. @return false when there is none of that name */
     public boolean closeConnection(String name, String reason) {
-        return close(each -> each.name().equals(name), reason) > 0;
+        return close(connection -> connection.name().equals(name), reason) > 0;
     }
 
     /** Closes the connections to a vhost with reply code 320. */
-    public void closeVhost(VhostName vhost, String reason) {
-        close(each -> each.isIn(vhost), reason);
+    public void closeVhostConnections(VhostName vhost, String reason) {
+        close(connection -> connection.isInVhost(vhost), reason);
     }
 
-    /** As {@link #closeVhost}, but replication links stay. */
+    /** As {@link #closeVhostConnections}, but replication links stay. */
     public void closeClients(VhostName vhost, String reason) {
-        close(each -> each.isIn(vhost) && !each.isReplicating(), reason);
+        close(connection -> connection.isInVhost(vhost) && !connection.isReplicating(), reason);
     }
 
     /** Blocks the publishers of exactly these vhosts, as an alarm does. */
     public void blockForSwitchover(Set<VhostName> vhosts) {
-        boolean hasAnyEnded = !vhosts.containsAll(switching);
-        switching = vhosts;
+        boolean hasAnyEnded = !vhosts.containsAll(vhostsInSwitchover);
+        vhostsInSwitchover = vhosts;
         if (hasAnyEnded) {
-            open.forEach(each -> each.executor().run(each::unblock));
+            openConnections.forEach(connection -> connection.executor().run(connection::unblock));
         }
     }
 
     /** Why the publishers of a vhost are blocked; null when they are not. */
-    public @Nullable String blockedBy(@Nullable VhostName vhost) {
-        String reason = alarm;
-        return reason == null && vhost != null && switching.contains(vhost) ? "switchover to another cluster" : reason;
+    public @Nullable String blockedReason(@Nullable VhostName vhost) {
+        String reason = alarmReason;
+        return reason == null && vhost != null && vhostsInSwitchover.contains(vhost)
+                ? "switchover to another cluster"
+                : reason;
     }
 
     /** Closes the connections of a user with reply code 320. */
-    public void closeUser(UserName user, String reason) {
-        close(each -> each.user().equals(user.value()), reason);
+    public void closeUserConnections(UserName user, String reason) {
+        close(connection -> connection.user().equals(user.value()), reason);
     }
 
     /** Closes the connections that own exclusive queues under these ids with reply code 320. */
-    public void closeOwners(Set<String> ids, String reason) {
-        close(each -> ids.contains(each.owner()), reason);
+    public void closeByOwnerIds(Set<String> ids, String reason) {
+        close(connection -> ids.contains(connection.owner()), reason);
     }
 
     /** Closes the connections whose clients would not notice a cancelled consumer with reply code 320. */
     public void closeWithoutCancelNotify(String reason) {
-        for (OpenConnection each : open) {
-            each.executor().run(() -> {
-                if (each.context() != null && !each.supportsCancelNotify()) {
-                    each.force(reason);
+        for (OpenConnection connection : openConnections) {
+            connection.executor().run(() -> {
+                if (connection.context() != null && !connection.supportsCancelNotify()) {
+                    connection.forceClose(reason);
                 }
             });
         }
@@ -210,52 +213,53 @@ public final class ConnectionRegistry {
 
     /** Closes every connection with reply code 320. The stage completes when all sockets are closed. */
     public CompletionStage<Void> closeAll(String reason) {
-        CompletableFuture<?>[] gone =
-                open.stream().map(each -> each.gone().toCompletableFuture()).toArray(CompletableFuture[]::new);
-        close(each -> true, reason);
-        return CompletableFuture.allOf(gone);
+        CompletableFuture<?>[] closeFutures = openConnections.stream()
+                .map(connection -> connection.closeFuture().toCompletableFuture())
+                .toArray(CompletableFuture[]::new);
+        close(connection -> true, reason);
+        return CompletableFuture.allOf(closeFutures);
     }
 
-    private int close(Predicate<OpenConnection> which, String reason) {
+    private int close(Predicate<OpenConnection> filter, String reason) {
         int count = 0;
-        for (OpenConnection each : open) {
-            if (which.test(each)) {
+        for (OpenConnection connection : openConnections) {
+            if (filter.test(connection)) {
                 count++;
-                each.executor().run(() -> each.force(reason));
+                connection.executor().run(() -> connection.forceClose(reason));
             }
         }
         return count;
     }
 
-    /** Refuses new connections with reply code 320 and this reason, until {@link #accept}. */
+    /** Refuses new connections with reply code 320 and this reason, until {@link #resumeAccepting}. */
     public synchronized void refuseNew(String reason) {
-        refusal = isForGood ? refusal : reason;
+        refusalReason = isRefusalPermanent ? refusalReason : reason;
     }
 
-    /** Refuses new connections while the node stops: {@link #accept} does not end this. */
-    public synchronized void refuseForGood(String reason) {
-        isForGood = true;
-        refusal = reason;
+    /** Refuses new connections while the node stops: {@link #resumeAccepting} does not end this. */
+    public synchronized void refusePermanently(String reason) {
+        isRefusalPermanent = true;
+        refusalReason = reason;
     }
 
-    /** Refuses new connections with this reason, until it is set to null. {@link #accept} does not end this. */
+    /** Refuses new connections with this reason, until it is set to null. {@link #resumeAccepting} does not end this. */
     public void refuseForMaintenance(@Nullable String reason) {
-        maintenance = reason;
+        maintenanceReason = reason;
     }
 
     /** The names of the open connections. */
-    public List<String> names() {
-        return open.stream().map(OpenConnection::name).toList();
+    public List<String> connectionNames() {
+        return openConnections.stream().map(OpenConnection::name).toList();
     }
 
     /** Closes the connections of these names with reply code 320. */
     public void closeConnections(Set<String> names, String reason) {
-        close(each -> names.contains(each.name()), reason);
+        close(connection -> names.contains(connection.name()), reason);
     }
 
     /** Accepts new connections again. */
-    public synchronized void accept() {
-        refusal = isForGood ? refusal : null;
+    public synchronized void resumeAccepting() {
+        refusalReason = isRefusalPermanent ? refusalReason : null;
     }
 
     /**
@@ -263,23 +267,23 @@ public final class ConnectionRegistry {
      * connection.blocked.
      */
     public void block(String reason) {
-        alarm = reason;
+        alarmReason = reason;
     }
 
     /** The last alarm is cleared: connections may publish again. */
     public void unblock() {
-        alarm = null;
-        open.forEach(each -> each.executor().run(each::unblock));
+        alarmReason = null;
+        openConnections.forEach(connection -> connection.executor().run(connection::unblock));
     }
 
-    public @Nullable String refusal() {
-        String reason = refusal;
-        return reason == null ? maintenance : reason;
+    public @Nullable String refusalReason() {
+        String reason = refusalReason;
+        return reason == null ? maintenanceReason : reason;
     }
 
     /** The reason why publishers are blocked; null when they are not. */
-    public @Nullable String alarm() {
-        return alarm;
+    public @Nullable String alarmReason() {
+        return alarmReason;
     }
 
     /** A number for a connection, unique while the node runs. */
@@ -287,28 +291,29 @@ public final class ConnectionRegistry {
         return serials.incrementAndGet();
     }
 
-    void opened(OpenConnection connection) {
+    void register(OpenConnection connection) {
         connectionsOpened.incrementAndGet();
-        shares.put(connection, totals.newShare());
-        events.opened(connection);
+        contributions.put(connection, totals.newContribution());
+        events.onConnectionOpened(connection);
     }
 
-    void closed(OpenConnection connection) {
+    void unregister(OpenConnection connection) {
         connectionsClosed.incrementAndGet();
-        report(connection);
-        shares.remove(connection);
-        events.closed(connection);
+        collectStatistics(connection);
+        contributions.remove(connection);
+        events.onConnectionClosed(connection);
     }
 
-    public void channelOpened() {
+    public void onChannelOpened() {
         channelsOpened.incrementAndGet();
     }
 
-    public void channelClosed(VhostName vhost, ChannelCounters counters) {
+    public void onChannelClosed(VhostName vhost, ChannelCounters counters) {
         counters.report();
-        for (ChannelStatistics.Exchange each : counters.exchanges.snapshot()) {
+        for (ChannelStatistics.Exchange exchange : counters.exchanges.snapshot()) {
             exchanges.add(
-                    new ExchangeName(vhost, each.exchange()), new PublishCounts(each.publishIn(), each.publishOut()));
+                    new ExchangeName(vhost, exchange.exchange()),
+                    new PublishCounts(exchange.publishIn(), exchange.publishOut()));
         }
         channelsClosed.incrementAndGet();
     }

@@ -38,20 +38,20 @@ public record ConnectionStatistics(
         long sentBytes,
         long sentFrames,
         long sendPendingBytes,
-        PublishMemoryUsage publishing) {
+        PublishMemoryUsage memoryUsage) {
     /**
      * @param memoryBytes what the connection holds of the memory for messages in transit
      * @param state why it holds or wants that memory
      */
     public record PublishMemoryUsage(long memoryBytes, String state) {
-        public static PublishMemoryUsage of(ReadingGate reading, IncomingBodies bodies) {
-            PublishWindow window = reading.window();
+        public static PublishMemoryUsage of(ReadingGate readingGate, IncomingBodies bodies) {
+            PublishWindow window = readingGate.window();
             String state;
-            if (reading.isWaitingForMemory()) {
+            if (readingGate.isWaitingForMemory()) {
                 state = "waiting_for_memory";
             } else if (bodies.isReceiving()) {
                 state = "receiving_body";
-            } else if (window.messages() > 0) {
+            } else if (window.messageCount() > 0) {
                 state = window.memory().stalledBytes() > 0 ? "waiting_for_stalled_queue" : "waiting_for_queues";
             } else {
                 state = window.memoryBytes() > 0 ? "holding" : "idle";
@@ -68,26 +68,26 @@ public record ConnectionStatistics(
             long receivedBytes,
             long receivedFrames,
             long sentFrames,
-            PublishMemoryUsage publishing) {}
+            PublishMemoryUsage memoryUsage) {}
 
     /** What the client has said and agreed when it connected. */
     public record NegotiatedParameters(
             String mechanism,
             Map<String, @Nullable Object> clientProperties,
             int channelMax,
-            int frameBytesMax,
+            int maxFrameBytes,
             int heartbeatSeconds) {}
 
     public static ConnectionStatistics of(
             Endpoints endpoints,
             @Nullable ConnectionContext context,
-            NegotiatedParameters agreed,
-            ConnectionCounters figures,
-            SendBuffer out) {
-        Map<String, @Nullable Object> client = agreed.clientProperties();
+            NegotiatedParameters negotiated,
+            ConnectionCounters counters,
+            SendBuffer sendBuffer) {
+        Map<String, @Nullable Object> properties = negotiated.clientProperties();
         return new ConnectionStatistics(
                 endpoints.name(),
-                endpoints.protocol().inListings(),
+                endpoints.protocol().listingName(),
                 context == null ? "" : context.vhost().name().value(),
                 context == null ? "" : context.login().user().value(),
                 endpoints.remote().getAddress().getHostAddress(),
@@ -95,20 +95,20 @@ public record ConnectionStatistics(
                 endpoints.local().getAddress().getHostAddress(),
                 endpoints.local().getPort(),
                 endpoints.tls(),
-                agreed.mechanism(),
-                client,
-                client.get("connection_name") instanceof String text ? text : null,
-                agreed.channelMax(),
-                agreed.frameBytesMax(),
-                agreed.heartbeatSeconds(),
-                figures.connectedAtMillis,
-                figures.state,
-                figures.channels,
-                figures.receivedBytes,
-                figures.receivedFrames,
-                out.sentBytes(),
-                figures.sentFrames,
-                out.pendingBytes(),
-                figures.publishing);
+                negotiated.mechanism(),
+                properties,
+                properties.get("connection_name") instanceof String text ? text : null,
+                negotiated.channelMax(),
+                negotiated.maxFrameBytes(),
+                negotiated.heartbeatSeconds(),
+                counters.connectedAtMillis,
+                counters.state,
+                counters.channels,
+                counters.receivedBytes,
+                counters.receivedFrames,
+                sendBuffer.sentBytes(),
+                counters.sentFrames,
+                sendBuffer.pendingBytes(),
+                counters.memoryUsage);
     }
 }

@@ -4,24 +4,24 @@ package io.leveret.node.clients;
 public final class DeliveryCounts {
     public long delivered;
     public long deliveredNoAck;
-    public long got;
-    public long gotNoAck;
-    public long gotEmpty;
+    public long gets;
+    public long getsNoAck;
+    public long emptyGets;
     public long acked;
     public long redelivered;
 
     void add(DeliveryCounts other) {
         delivered += other.delivered;
         deliveredNoAck += other.deliveredNoAck;
-        got += other.got;
-        gotNoAck += other.gotNoAck;
-        gotEmpty += other.gotEmpty;
+        gets += other.gets;
+        getsNoAck += other.getsNoAck;
+        emptyGets += other.emptyGets;
         acked += other.acked;
         redelivered += other.redelivered;
     }
 
     ChannelStatistics.Deliveries snapshot(String queue) {
         return new ChannelStatistics.Deliveries(
-                queue, delivered, deliveredNoAck, got, gotNoAck, gotEmpty, acked, redelivered);
+                queue, delivered, deliveredNoAck, gets, getsNoAck, emptyGets, acked, redelivered);
     }
 }

@@ -7,25 +7,27 @@ import io.leveret.node.runtime.Cancellable;
  * or waits for memory or its window, which responses and publish deadlines release. Used on the connection's event loop.
  */
 public final class DrainTimeout implements Cancellable {
-    private final ReadingGate reading;
+    private final ReadingGate readingGate;
     private final Runnable onTimeout;
-    private final long nanos;
+    private final long timeoutNanos;
     private long publishesAtStart;
     private Cancellable timer;
 
     /** Starts the timer. */
-    public DrainTimeout(ReadingGate reading, Runnable onTimeout, long nanos) {
-        this.reading = reading;
+    public DrainTimeout(ReadingGate readingGate, Runnable onTimeout, long timeoutNanos) {
+        this.readingGate = readingGate;
         this.onTimeout = onTimeout;
-        this.nanos = nanos;
-        this.publishesAtStart = reading.publishes();
-        this.timer = reading.window().executor().schedule(this::check, nanos);
+        this.timeoutNanos = timeoutNanos;
+        this.publishesAtStart = readingGate.publishCount();
+        this.timer = readingGate.window().executor().schedule(this::check, timeoutNanos);
     }
 
     private void check() {
-        if (reading.publishes() > publishesAtStart || reading.isPaused() || reading.hasWaitingPublish()) {
-            publishesAtStart = reading.publishes();
-            timer = reading.window().executor().schedule(this::check, nanos);
+        if (readingGate.publishCount() > publishesAtStart
+                || readingGate.isPaused()
+                || readingGate.hasWaitingPublish()) {
+            publishesAtStart = readingGate.publishCount();
+            timer = readingGate.window().executor().schedule(this::check, timeoutNanos);
         } else {
             onTimeout.run();
         }

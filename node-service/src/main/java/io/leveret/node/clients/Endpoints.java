@@ -17,39 +17,43 @@ public record Endpoints(
         InetSocketAddress local,
         @Nullable TlsSession tls,
         ClientProtocol.DisplayNames protocol) {
-    private static final AttributeKey<InetSocketAddress> CLIENT = AttributeKey.valueOf("proxied client");
-    private static final AttributeKey<InetSocketAddress> PROXY = AttributeKey.valueOf("proxy's listener");
+    private static final AttributeKey<InetSocketAddress> PROXIED_CLIENT_KEY = AttributeKey.valueOf("proxied client");
+    private static final AttributeKey<InetSocketAddress> PROXY_LISTENER_KEY = AttributeKey.valueOf("proxy's listener");
 
     public static Endpoints of(Channel socket, ClientProtocol.DisplayNames protocol) {
         return new Endpoints(
-                client(socket),
-                socket.hasAttr(PROXY) ? socket.attr(PROXY).get() : (InetSocketAddress) socket.localAddress(),
+                clientAddress(socket),
+                socket.hasAttr(PROXY_LISTENER_KEY)
+                        ? socket.attr(PROXY_LISTENER_KEY).get()
+                        : (InetSocketAddress) socket.localAddress(),
                 TlsSession.of(socket),
                 protocol);
     }
 
     /** A proxy has named the ends of the client's own connection, which count instead of the socket's. */
-    static void proxied(Channel socket, InetSocketAddress client, InetSocketAddress reached) {
-        socket.attr(CLIENT).set(client);
-        socket.attr(PROXY).set(reached);
+    static void setProxiedAddresses(Channel socket, InetSocketAddress client, InetSocketAddress proxyListener) {
+        socket.attr(PROXIED_CLIENT_KEY).set(client);
+        socket.attr(PROXY_LISTENER_KEY).set(proxyListener);
     }
 
-    public static InetSocketAddress client(Channel socket) {
-        return socket.hasAttr(CLIENT) ? socket.attr(CLIENT).get() : (InetSocketAddress) socket.remoteAddress();
+    public static InetSocketAddress clientAddress(Channel socket) {
+        return socket.hasAttr(PROXIED_CLIENT_KEY)
+                ? socket.attr(PROXIED_CLIENT_KEY).get()
+                : (InetSocketAddress) socket.remoteAddress();
     }
 
     /** The user name in the client's certificate; empty when it has none. */
     public String certificateUser(@Nullable TlsConfig config) {
         TlsSession.Peer peer = tls == null ? null : tls.peer();
-        return peer == null || config == null ? "" : peer.user(config.loginFrom());
+        return peer == null || config == null ? "" : peer.user(config.userNameSource());
     }
 
     /** {@code host:port -> host:port}, the client first: the connection's name in logs and listings. */
     public String name() {
-        return shown(remote) + " -> " + shown(local);
+        return format(remote) + " -> " + format(local);
     }
 
-    private static String shown(InetSocketAddress address) {
+    private static String format(InetSocketAddress address) {
         return address.getAddress().getHostAddress() + ":" + address.getPort();
     }
 }

@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExchangeCounts {
     /** Publishes to further exchanges appear only in the counters of the channel. */
-    private static final int EXCHANGES_MAX = 1024;
+    private static final int MAX_EXCHANGES = 1024;
 
     private final Map<String, Count> counts = new HashMap<>();
-    private @Nullable Count last;
+    private @Nullable Count lastUsed;
 
     private static final class Count {
         final String exchange;
-        long in;
-        long out;
+        long publishIn;
+        long publishOut;
         long returned;
         long dropped;
 
@@ -29,42 +29,42 @@ public final class ExchangeCounts {
         }
     }
 
-    /** @param queues how many queues received the message */
-    void published(String exchange, int queues) {
-        Count count = last;
+    /** @param queueCount how many queues received the message */
+    void recordPublish(String exchange, int queueCount) {
+        Count count = lastUsed;
         if (count == null || !count.exchange.equals(exchange)) {
-            count = find(exchange);
+            count = findOrCreate(exchange);
         }
         if (count != null) {
-            last = count;
-            count.in++;
-            count.out += queues;
+            lastUsed = count;
+            count.publishIn++;
+            count.publishOut += queueCount;
         }
     }
 
     /** A publish has reached no queue. */
-    public void unroutable(String exchange, boolean isReturned) {
-        Count count = find(exchange);
+    public void recordUnroutable(String exchange, boolean isReturned) {
+        Count count = findOrCreate(exchange);
         if (count != null) {
             count.returned += isReturned ? 1 : 0;
             count.dropped += isReturned ? 0 : 1;
         }
     }
 
-    private @Nullable Count find(String exchange) {
-        Count known = counts.get(exchange);
-        if (known == null && counts.size() < EXCHANGES_MAX) {
-            known = new Count(exchange);
-            counts.put(exchange, known);
+    private @Nullable Count findOrCreate(String exchange) {
+        Count count = counts.get(exchange);
+        if (count == null && counts.size() < MAX_EXCHANGES) {
+            count = new Count(exchange);
+            counts.put(exchange, count);
         }
-        return known;
+        return count;
     }
 
     public List<ChannelStatistics.Exchange> snapshot() {
         List<ChannelStatistics.Exchange> list = new ArrayList<>(counts.size());
         counts.values()
-                .forEach(each -> list.add(
-                        new ChannelStatistics.Exchange(each.exchange, each.in, each.out, each.returned, each.dropped)));
+                .forEach(count -> list.add(new ChannelStatistics.Exchange(
+                        count.exchange, count.publishIn, count.publishOut, count.returned, count.dropped)));
         return list;
     }
 }

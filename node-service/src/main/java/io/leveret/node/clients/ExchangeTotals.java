@@ -16,13 +16,13 @@ final class ExchangeTotals {
     private volatile Predicate<ExchangeName> exists = name -> true;
 
     /** From now on the sums of an exchange end with it. */
-    void follow(Definitions definitions) {
+    void listenForDeletions(Definitions definitions) {
         exists = name -> definitions.image().exchange(name) != null;
         definitions.addListener((delta, image) -> {
             if (delta.isReload()) {
                 totals.keySet().removeIf(exists.negate());
             }
-            delta.exchangesDeleted().forEach(each -> totals.remove(each.name()));
+            delta.exchangesDeleted().forEach(exchange -> totals.remove(exchange.name()));
         });
     }
 
@@ -34,7 +34,7 @@ final class ExchangeTotals {
         }
     }
 
-    Map<ExchangeName, PublishCounts> all() {
+    Map<ExchangeName, PublishCounts> snapshot() {
         return Map.copyOf(totals);
     }
 }

@@ -10,43 +10,44 @@ import java.util.function.Supplier;
  */
 public final class HeartbeatTimer {
     private final SerialExecutor executor;
-    private final Runnable send;
+    private final Runnable sendHeartbeat;
     private final Supplier<Traffic> traffic;
-    private final Runnable giveUp;
+    private final Runnable onTimeout;
     private final Heartbeats heartbeats = new Heartbeats();
-    private Cancellable next = () -> {};
+    private Cancellable nextTick = () -> {};
 
     /** The traffic so far, and whether the socket is being read. */
     public record Traffic(long sentFrames, long receivedBytes, boolean isReading) {}
 
-    /** @param giveUp runs when the client has been silent for too long, after the timer has stopped */
-    public HeartbeatTimer(SerialExecutor executor, Runnable send, Supplier<Traffic> traffic, Runnable giveUp) {
+    /** @param onTimeout runs when the client has been silent for too long, after the timer has stopped */
+    public HeartbeatTimer(
+            SerialExecutor executor, Runnable sendHeartbeat, Supplier<Traffic> traffic, Runnable onTimeout) {
         this.executor = executor;
-        this.send = send;
+        this.sendHeartbeat = sendHeartbeat;
         this.traffic = traffic;
-        this.giveUp = giveUp;
+        this.onTimeout = onTimeout;
     }
 
-    public void start(long halfNanos) {
-        next = executor.schedule(() -> tick(halfNanos), halfNanos);
+    public void start(long halfIntervalNanos) {
+        nextTick = executor.schedule(() -> tick(halfIntervalNanos), halfIntervalNanos);
     }
 
-    private void tick(long halfNanos) {
-        Traffic now = traffic.get();
-        switch (heartbeats.tick(now.sentFrames(), now.receivedBytes(), now.isReading())) {
-            case SEND -> send.run();
+    private void tick(long halfIntervalNanos) {
+        Traffic current = traffic.get();
+        switch (heartbeats.tick(current.sentFrames(), current.receivedBytes(), current.isReading())) {
+            case SEND -> sendHeartbeat.run();
             case GIVE_UP -> {
-                giveUp.run();
+                onTimeout.run();
                 return;
             }
             default -> {
                 // nothing to send
             }
         }
-        start(halfNanos);
+        start(halfIntervalNanos);
     }
 
     public void stop() {
-        next.cancel();
+        nextTick.cancel();
     }
 }

@@ -9,27 +9,27 @@ package io.leveret.node.clients;
  * publishes wait for answers.
  */
 final class Heartbeats {
-    private static final int SILENT_INTERVALS_MAX = 2;
+    private static final int MAX_SILENT_INTERVALS = 2;
 
     private long lastSent;
     private long lastReceived;
     private int silentIntervals;
-    private boolean isWholeInterval;
+    private boolean isMidInterval;
 
     /**
      * Half an interval has passed.
      *
-     * @param sent frames sent so far
-     * @param received a count that grows with everything received
+     * @param sentFrames frames sent so far
+     * @param receivedCount a count that grows with everything received
      */
-    TickAction tick(long sent, long received, boolean isReading) {
-        boolean isSendDue = sent == lastSent;
-        lastSent = isSendDue ? sent + 1 : sent; // the heartbeat itself must not postpone the next one
-        isWholeInterval = !isWholeInterval;
-        if (!isWholeInterval) {
-            silentIntervals = received == lastReceived && isReading ? silentIntervals + 1 : 0;
-            lastReceived = received;
-            if (silentIntervals >= SILENT_INTERVALS_MAX) {
+    TickAction tick(long sentFrames, long receivedCount, boolean isReading) {
+        boolean isSendDue = sentFrames == lastSent;
+        lastSent = isSendDue ? sentFrames + 1 : sentFrames; // the heartbeat itself must not postpone the next one
+        isMidInterval = !isMidInterval;
+        if (!isMidInterval) {
+            silentIntervals = receivedCount == lastReceived && isReading ? silentIntervals + 1 : 0;
+            lastReceived = receivedCount;
+            if (silentIntervals >= MAX_SILENT_INTERVALS) {
                 return TickAction.GIVE_UP;
             }
         }

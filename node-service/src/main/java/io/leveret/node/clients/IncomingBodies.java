@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
  * connection's event loop.
  *
  * <p>A body cannot wait while another has its memory and is incomplete, because the frames of that one come over the same
- * socket. Only the first large one can, for the overdraft. Bodies up to {@link #USUAL_BODY_BYTES} are never refused while they have
- * {@link #USUAL_BYTES_MAX} together.
+ * socket. Only the first large one can, for the overdraft. Bodies up to {@link #MAX_REGULAR_BODY_BYTES} are never refused while they have
+ * {@link #MAX_REGULAR_TOTAL_BYTES} together.
  *
  * <p>While others wait for memory, a client that has stopped sending loses its reservations. A slow client keeps them, as does one
  * that the node is not reading, but they move to {@link Use#STALLED}. If that is full, a slow client has a deadline.
  */
 public final class IncomingBodies {
-    static final int USUAL_BODY_BYTES = 1 << 20;
-    static final long USUAL_BYTES_MAX = 8L << 20;
+    static final int MAX_REGULAR_BODY_BYTES = 1 << 20;
+    static final long MAX_REGULAR_TOTAL_BYTES = 8L << 20;
     static final int MAX_WAIT_SECONDS = 30;
 
     /** A client has stopped if it sends less than {@link #MIN_PROGRESS_BYTES} of its bodies in this time. */
@@ -45,12 +45,12 @@ public final class IncomingBodies {
     private final MessagePool pool;
     private final PublishMemory memory;
     private final SerialExecutor executor;
-    private final ReadingGate reading;
-    private final ArrayDeque<Claim> undecided = new ArrayDeque<>();
-    private final List<Claim> incomplete = new ArrayList<>();
-    private @Nullable Claim waiting;
-    private int largeIncomplete;
-    private long usualBytes;
+    private final ReadingGate readingGate;
+    private final ArrayDeque<Claim> pendingClaims = new ArrayDeque<>();
+    private final List<Claim> incompleteClaims = new ArrayList<>();
+    private @Nullable Claim waitingClaim;
+    private int largeIncompleteCount;
+    private long regularBytes;
 
     private boolean isCheckScheduled;
     private long receivedBytes;
@@ -59,11 +59,11 @@ public final class IncomingBodies {
     private long stopsAtLastCheck;
     private int secondsWithoutProgress;
 
-    public IncomingBodies(PublishWindow window, SerialExecutor executor, ReadingGate reading) {
+    public IncomingBodies(PublishWindow window, SerialExecutor executor, ReadingGate readingGate) {
         this.pool = window.pool();
         this.memory = window.memory();
         this.executor = executor;
-        this.reading = reading;
+        this.readingGate = readingGate;
     }
 
     /** Receives the decisions about one body, until its reservation is released. */
@@ -72,10 +72,10 @@ public final class IncomingBodies {
         boolean isDestinationStalled();
 
         /** There is memory for the whole body. */
-        void bodyGranted();
+        void onBodyGranted();
 
         /** The node has no memory for the body at present. */
-        void bodyRefused();
+        void onBodyRefused();
 
         /** The client has stopped, or is too slow. The listener must release the reservation, and tell the client the reason. */
         void onBodyTimedOut(String reason);
@@ -101,15 +101,15 @@ public final class IncomingBodies {
      * @return to be released when the body is complete, or will not be received
      */
     public Reservation reserve(int bytes, BodyListener listener) {
-        boolean isUsual = bytes <= USUAL_BODY_BYTES && usualBytes + bytes <= USUAL_BYTES_MAX;
-        usualBytes += isUsual ? bytes : 0;
-        if (isUsual && bytes <= MessagePool.SMALL_BYTES) {
-            listener.bodyGranted();
-            return () -> usualBytes -= bytes;
+        boolean isRegular = bytes <= MAX_REGULAR_BODY_BYTES && regularBytes + bytes <= MAX_REGULAR_TOTAL_BYTES;
+        regularBytes += isRegular ? bytes : 0;
+        if (isRegular && bytes <= MessagePool.SMALL_BYTES) {
+            listener.onBodyGranted();
+            return () -> regularBytes -= bytes;
         }
-        Claim claim = new Claim(bytes, isUsual, listener);
-        undecided.add(claim);
-        decide();
+        Claim claim = new Claim(bytes, isRegular, listener);
+        pendingClaims.add(claim);
+        processClaims();
         scheduleCheck();
         return claim;
     }
@@ -120,19 +120,19 @@ public final class IncomingBodies {
     }
 
     boolean isReceiving() {
-        return !incomplete.isEmpty();
+        return !incompleteClaims.isEmpty();
     }
 
     /** Decides claims in their order, until one must wait. */
-    private void decide() {
-        while (waiting == null && !undecided.isEmpty()) {
-            undecided.remove().ask();
+    private void processClaims() {
+        while (waitingClaim == null && !pendingClaims.isEmpty()) {
+            pendingClaims.remove().requestMemory();
         }
-        reading.awaitMemory(waiting != null);
+        readingGate.setBodyWaiting(waitingClaim != null);
     }
 
     private void scheduleCheck() {
-        if (!isCheckScheduled && (waiting != null || !incomplete.isEmpty())) {
+        if (!isCheckScheduled && (waitingClaim != null || !incompleteClaims.isEmpty())) {
             isCheckScheduled = true;
             executor.schedule(this::check, CHECK_NANOS);
         }
@@ -141,36 +141,36 @@ public final class IncomingBodies {
     private void check() {
         isCheckScheduled = false;
         long progress = receivedBytes + bufferedBytes;
-        boolean wasReadThroughout = reading.isReading() && reading.stops() == stopsAtLastCheck;
-        stopsAtLastCheck = reading.stops();
+        boolean wasReadThroughout = readingGate.isReading() && readingGate.stopCount() == stopsAtLastCheck;
+        stopsAtLastCheck = readingGate.stopCount();
         if (!wasReadThroughout || progress - bytesAtLastProgress >= MIN_PROGRESS_BYTES) {
             bytesAtLastProgress = progress;
             secondsWithoutProgress = 0;
         } else {
             secondsWithoutProgress++;
         }
-        List.copyOf(incomplete).forEach(claim -> claim.checkProgress(wasReadThroughout));
-        if (waiting != null) {
-            waiting.checkWait();
+        List.copyOf(incompleteClaims).forEach(claim -> claim.checkProgress(wasReadThroughout));
+        if (waitingClaim != null) {
+            waitingClaim.checkWait();
         }
-        memory.settle();
+        memory.syncWithPool();
         scheduleCheck();
     }
 
     private final class Claim implements Reservation {
         private final int bytes;
-        private final boolean isUsual;
+        private final boolean isRegular;
         private final BodyListener listener;
         private boolean isStalled;
         /** Since the claim began to wait, or was granted. */
-        private int seconds;
+        private int elapsedSeconds;
 
         private int secondsBlocking;
         private boolean isReleased;
 
-        Claim(int bytes, boolean isUsual, BodyListener listener) {
+        Claim(int bytes, boolean isRegular, BodyListener listener) {
             this.bytes = bytes;
-            this.isUsual = isUsual;
+            this.isRegular = isRegular;
             this.listener = listener;
         }
 
@@ -178,83 +178,83 @@ public final class IncomingBodies {
             return memory.bodyShare(isStalled);
         }
 
-        void ask() {
+        void requestMemory() {
             isStalled = listener.isDestinationStalled();
-            if (incomplete.isEmpty() || (!isUsual && largeIncomplete == 0 && !share().isOverdrawn())) {
-                if (share().claim(bytes, () -> executor.execute(this::grantedLater))) {
-                    granted();
+            if (incompleteClaims.isEmpty() || (!isRegular && largeIncompleteCount == 0 && !share().isOverdrawn())) {
+                if (share().claim(bytes, () -> executor.execute(this::onGrantedAfterWait))) {
+                    onGranted();
                 } else {
-                    waiting = this;
+                    waitingClaim = this;
                 }
-            } else if (isUsual) {
-                share().take(bytes);
-                granted();
-            } else if (share().takeOrRefuse(bytes, false)) {
-                granted();
-            } else if (isStalled && memory.bodyShare(false).takeOrRefuse(bytes, false)) {
+            } else if (isRegular) {
+                share().forceAcquire(bytes);
+                onGranted();
+            } else if (share().acquireOrRefuse(bytes, false)) {
+                onGranted();
+            } else if (isStalled && memory.bodyShare(false).acquireOrRefuse(bytes, false)) {
                 isStalled = false;
-                granted();
+                onGranted();
             } else {
-                executor.execute(this::refused);
+                executor.execute(this::notifyRefused);
             }
         }
 
-        private void granted() {
+        private void onGranted() {
             memory.onBodyReserved(bytes, isStalled);
             if (isReleased) {
                 memory.releaseBody(bytes, isStalled);
-                memory.settle();
+                memory.syncWithPool();
                 return;
             }
-            if (incomplete.isEmpty()) {
+            if (incompleteClaims.isEmpty()) {
                 bytesAtLastProgress = receivedBytes;
                 secondsWithoutProgress = 0;
             }
-            seconds = 0;
-            incomplete.add(this);
-            largeIncomplete += isUsual ? 0 : 1;
-            listener.bodyGranted();
+            elapsedSeconds = 0;
+            incompleteClaims.add(this);
+            largeIncompleteCount += isRegular ? 0 : 1;
+            listener.onBodyGranted();
         }
 
         /** The queue may have stalled during the wait, and this may be the very memory that its other publishers gave up. */
-        private void grantedLater() {
+        private void onGrantedAfterWait() {
             if (!isReleased && !isStalled && listener.isDestinationStalled()) {
                 share().release(bytes);
-                undecided.addFirst(this);
+                pendingClaims.addFirst(this);
             } else {
-                granted();
+                onGranted();
             }
             endWait();
         }
 
         private void endWait() {
-            waiting = null;
-            decide();
+            waitingClaim = null;
+            processClaims();
         }
 
         void checkWait() {
             if (isReleased) {
                 return;
             }
-            if (++seconds >= MAX_WAIT_SECONDS && !isUsual) {
-                if (share().withdraw()) {
+            if (++elapsedSeconds >= MAX_WAIT_SECONDS && !isRegular) {
+                if (share().cancelClaim()) {
                     endWait();
-                    refused();
+                    notifyRefused();
                 }
-            } else if (listener.isDestinationStalled() != isStalled && share().withdraw()) {
-                undecided.addFirst(this);
+            } else if (listener.isDestinationStalled() != isStalled && share().cancelClaim()) {
+                pendingClaims.addFirst(this);
                 endWait();
             }
         }
 
         void checkProgress(boolean wasRead) {
-            seconds++;
+            elapsedSeconds++;
             if (isReleased || !(pool.hasWaiters(Use.PUBLISHES) || (isStalled && pool.hasWaiters(Use.STALLED)))) {
                 return;
             }
             if (secondsWithoutProgress >= PROGRESS_TIMEOUT_SECONDS) {
                 timeOut("less than " + MIN_PROGRESS_BYTES + " bytes arrived in " + secondsWithoutProgress);
-            } else if (seconds >= SLOW_UPLOAD_SECONDS && !isStalled) {
+            } else if (elapsedSeconds >= SLOW_UPLOAD_SECONDS && !isStalled) {
                 isStalled = secondsWithoutProgress == 0 && memory.moveBodyToStalled(bytes);
                 secondsBlocking += wasRead && !isStalled ? 1 : 0;
                 if (secondsBlocking >= MAX_BLOCKING_SECONDS) {
@@ -269,26 +269,26 @@ public final class IncomingBodies {
                     + " s while other publishers waited for memory");
         }
 
-        private void refused() {
+        private void notifyRefused() {
             if (!isReleased) {
-                listener.bodyRefused();
+                listener.onBodyRefused();
             }
         }
 
         @Override
-        public void onReceived(int more) {
-            receivedBytes += more;
+        public void onReceived(int byteCount) {
+            receivedBytes += byteCount;
         }
 
         @Override
         public void release() {
             isReleased = true;
-            undecided.remove(this);
-            usualBytes -= isUsual ? bytes : 0;
-            if (incomplete.remove(this)) {
-                largeIncomplete -= isUsual ? 0 : 1;
+            pendingClaims.remove(this);
+            regularBytes -= isRegular ? bytes : 0;
+            if (incompleteClaims.remove(this)) {
+                largeIncompleteCount -= isRegular ? 0 : 1;
                 memory.releaseBody(bytes, isStalled);
-            } else if (waiting == this && share().withdraw()) {
+            } else if (waitingClaim == this && share().cancelClaim()) {
                 endWait();
             }
         }

@@ -9,20 +9,21 @@ import java.net.InetAddress;
 
 /**
  * Delays the answer to a client that failed to open a connection, for as long as the {@link LoginThrottle} says. The
- * throttle bounds how many answers are delayed; {@link #forget} frees the place when the client has left. Used on the
+ * throttle bounds how many answers are delayed; {@link #cancel} frees the place when the client has left. Used on the
  * connection's event loop.
  */
 public final class LoginDelay {
     private final LoginThrottle throttle;
-    private final InetAddress from;
+    private final InetAddress clientAddress;
     private final SerialExecutor executor;
     private final NodeClock clock;
-    private boolean isHeld;
+    private boolean holdsSlot;
     private Cancellable timer = () -> {};
 
-    public LoginDelay(Authenticator authenticator, InetAddress from, SerialExecutor executor, NodeClock clock) {
+    public LoginDelay(
+            Authenticator authenticator, InetAddress clientAddress, SerialExecutor executor, NodeClock clock) {
         this.throttle = authenticator.throttle();
-        this.from = from;
+        this.clientAddress = clientAddress;
         this.executor = executor;
         this.clock = clock;
     }
@@ -30,31 +31,31 @@ public final class LoginDelay {
     /**
      * Delays the answer to a failed login. The delay grows with the failures of the user from the client's address.
      *
-     * @param noRoom runs instead, at once, when too many answers are delayed already
+     * @param onLimitReached runs instead, at once, when too many answers are delayed already
      */
-    public void holdLogin(String user, long usualNanos, Runnable answer, Runnable noRoom) {
-        hold(usualNanos + throttle.delayNanos(user, from, clock.nanoTime()), answer, noRoom);
+    public void delayLoginFailure(String user, long baseDelayNanos, Runnable respond, Runnable onLimitReached) {
+        delay(baseDelayNanos + throttle.delayNanos(user, clientAddress, clock.nanoTime()), respond, onLimitReached);
     }
 
-    /** @param noRoom runs instead, at once, when too many answers are delayed already */
-    public void hold(long nanos, Runnable answer, Runnable noRoom) {
-        forget();
+    /** @param onLimitReached runs instead, at once, when too many answers are delayed already */
+    public void delay(long nanos, Runnable respond, Runnable onLimitReached) {
+        cancel();
         if (nanos == 0) {
-            answer.run();
-        } else if (throttle.hold(from)) {
-            isHeld = true;
-            timer = executor.schedule(answer, nanos);
+            respond.run();
+        } else if (throttle.tryReserveSlot(clientAddress)) {
+            holdsSlot = true;
+            timer = executor.schedule(respond, nanos);
         } else {
-            noRoom.run();
+            onLimitReached.run();
         }
     }
 
     /** Drops the answer: the client has left, or another answer replaces it. */
-    public void forget() {
+    public void cancel() {
         timer.cancel();
-        if (isHeld) {
-            isHeld = false;
-            throttle.release(from);
+        if (holdsSlot) {
+            holdsSlot = false;
+            throttle.releaseSlot(clientAddress);
         }
     }
 }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class MemoryWaitLogger {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryWaitLogger.class);
     private static final int CHECK_SECONDS = 5;
-    private static final int QUIET_SECONDS = 60;
+    private static final int MIN_LOG_INTERVAL_SECONDS = 60;
     private static final int MAX_LISTED_CONNECTIONS = 3;
     private static final Set<Use> PUBLISHER_USES = EnumSet.of(Use.PUBLISHES, Use.COPIES, Use.STALLED);
 
@@ -45,17 +45,17 @@ public final class MemoryWaitLogger {
         if (isLongWait) {
             connections.connections().thenAccept(this::log);
         }
-        executor.schedule(this::check, TimeUnit.SECONDS.toNanos(isLongWait ? QUIET_SECONDS : CHECK_SECONDS));
+        executor.schedule(this::check, TimeUnit.SECONDS.toNanos(isLongWait ? MIN_LOG_INTERVAL_SECONDS : CHECK_SECONDS));
     }
 
-    private void log(List<ConnectionStatistics> all) {
+    private void log(List<ConnectionStatistics> statistics) {
         String uses = Arrays.stream(Use.values())
                 .filter(use -> pool.bytes(use) > 0)
                 .map(use -> use.name().toLowerCase(Locale.ROOT) + " " + (pool.bytes(use) >> 10) + " KiB")
                 .collect(Collectors.joining(", "));
-        String holders = all.stream()
-                .filter(each -> each.publishing().memoryBytes() > 0)
-                .sorted(Comparator.comparingLong(each -> -each.publishing().memoryBytes()))
+        String holders = statistics.stream()
+                .filter(each -> each.memoryUsage().memoryBytes() > 0)
+                .sorted(Comparator.comparingLong(each -> -each.memoryUsage().memoryBytes()))
                 .limit(MAX_LISTED_CONNECTIONS)
                 .map(MemoryWaitLogger::describe)
                 .collect(Collectors.joining("; "));
@@ -67,9 +67,9 @@ public final class MemoryWaitLogger {
     }
 
     private static String describe(ConnectionStatistics connection) {
-        return connection.name() + " (user '" + ClientLogin.shown(connection.user()) + "', vhost '"
-                + ClientLogin.shown(connection.vhost()) + "') "
-                + (connection.publishing().memoryBytes() >> 10) + " KiB, "
-                + connection.publishing().state();
+        return connection.name() + " (user '" + ClientLogin.sanitizeForLog(connection.user()) + "', vhost '"
+                + ClientLogin.sanitizeForLog(connection.vhost()) + "') "
+                + (connection.memoryUsage().memoryBytes() >> 10) + " KiB, "
+                + connection.memoryUsage().state();
     }
 }

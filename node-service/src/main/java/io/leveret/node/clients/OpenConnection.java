@@ -25,20 +25,20 @@ public interface OpenConnection {
 
     /** The user who logged in. Any thread. */
     default String user() {
-        ConnectionContext open = context();
-        return open == null ? "" : open.login().user().value();
+        ConnectionContext connectionContext = context();
+        return connectionContext == null ? "" : connectionContext.login().user().value();
     }
 
     /** The id under which the connection owns exclusive queues. Any thread. */
     default String owner() {
-        ConnectionContext open = context();
-        return open == null ? "" : open.owner();
+        ConnectionContext connectionContext = context();
+        return connectionContext == null ? "" : connectionContext.owner();
     }
 
     /** Whether the client has opened this vhost. Any thread. */
-    default boolean isIn(VhostName vhost) {
-        ConnectionContext open = context();
-        return open != null && open.vhost().name().equals(vhost);
+    default boolean isInVhost(VhostName vhost) {
+        ConnectionContext connectionContext = context();
+        return connectionContext != null && connectionContext.vhost().name().equals(vhost);
     }
 
     /** Whether it is the replication link of another cluster. */
@@ -59,8 +59,8 @@ public interface OpenConnection {
     void unblock();
 
     /** Closes the connection with reply code 320. On the connection's event loop. */
-    void force(String reason);
+    void forceClose(String reason);
 
     /** Completes when the socket is closed. Any thread. */
-    CompletionStage<Void> gone();
+    CompletionStage<Void> closeFuture();
 }

@@ -24,32 +24,32 @@ import org.slf4j.LoggerFactory;
  */
 final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyProtocolHandler.class);
-    private static final int SECONDS_MAX = 5;
+    private static final int HEADER_TIMEOUT_SECONDS = 5;
 
     /** Of the optional fields of version 2, which are not used. */
-    private static final int TLV_BYTES_MAX = 4_096;
+    private static final int MAX_TLV_BYTES = 4_096;
 
-    private final Networks proxies;
+    private final Networks trustedProxies;
     private final Runnable addHandlers;
     private @Nullable Future<?> timeout;
     private boolean isFromProxy;
     private boolean isRefused;
 
     /** @param addHandlers appends the handlers that get what follows the header */
-    ProxyProtocolHandler(Networks proxies, Runnable addHandlers) {
-        this.proxies = proxies;
+    ProxyProtocolHandler(Networks trustedProxies, Runnable addHandlers) {
+        this.trustedProxies = trustedProxies;
         this.addHandlers = addHandlers;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         isFromProxy = ctx.channel().remoteAddress() instanceof InetSocketAddress sender
-                && proxies.contains(sender.getAddress());
-        String silence = isFromProxy ? "no complete PROXY protocol header" : "nothing";
+                && trustedProxies.contains(sender.getAddress());
+        String description = isFromProxy ? "no complete PROXY protocol header" : "nothing";
         timeout = ctx.executor()
                 .schedule(
-                        () -> refuse(ctx, "it sent " + silence + " within " + SECONDS_MAX + " seconds"),
-                        SECONDS_MAX,
+                        () -> refuse(ctx, "it sent " + description + " within " + HEADER_TIMEOUT_SECONDS + " seconds"),
+                        HEADER_TIMEOUT_SECONDS,
                         TimeUnit.SECONDS);
     }
 
@@ -59,19 +59,19 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
             ReferenceCountUtil.release(message);
         } else if (message instanceof HAProxyMessage header) {
             try {
-                takeAddresses(ctx, header);
+                applyAddresses(ctx, header);
             } finally {
                 header.release();
             }
-            begin(ctx);
+            startConnection(ctx);
             ctx.pipeline().remove(this);
         } else {
-            firstBytes(ctx, (ByteBuf) message);
+            onFirstBytes(ctx, (ByteBuf) message);
         }
     }
 
     /** The codec waits for 13 bytes, but an AMQP client waits for an answer after 8. So the first byte decides. */
-    private void firstBytes(ChannelHandlerContext ctx, ByteBuf in) {
+    private void onFirstBytes(ChannelHandlerContext ctx, ByteBuf in) {
         byte first = in.getByte(in.readerIndex());
         boolean isHeader = first == 'P' || first == '\r';
         if (isHeader != isFromProxy) {
@@ -83,36 +83,37 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
                                     + " directly by listing only the proxies in LEVERET_TRUSTED_PROXIES"
                             : "it sent a PROXY protocol header, but is not in LEVERET_TRUSTED_PROXIES");
         } else if (isHeader) {
-            ctx.pipeline().addFirst(new HAProxyMessageDecoder(TLV_BYTES_MAX)).fireChannelRead(in);
+            ctx.pipeline().addFirst(new HAProxyMessageDecoder(MAX_TLV_BYTES)).fireChannelRead(in);
         } else {
-            begin(ctx);
+            startConnection(ctx);
             ctx.fireChannelRead(in);
             ctx.pipeline().remove(this);
         }
     }
 
     /** Other headers, such as those of health checks, leave the addresses of the socket. */
-    private static void takeAddresses(ChannelHandlerContext ctx, HAProxyMessage header) {
+    private static void applyAddresses(ChannelHandlerContext ctx, HAProxyMessage header) {
         HAProxyProxiedProtocol protocol = header.proxiedProtocol();
         if (protocol == HAProxyProxiedProtocol.TCP4 || protocol == HAProxyProxiedProtocol.TCP6) {
             InetAddress proxy = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress();
-            Endpoints.proxied(
+            Endpoints.setProxiedAddresses(
                     ctx.channel(),
-                    new InetSocketAddress(client(address(header.sourceAddress()), proxy), header.sourcePort()),
-                    new InetSocketAddress(address(header.destinationAddress()), header.destinationPort()));
+                    new InetSocketAddress(
+                            effectiveClientAddress(parseAddress(header.sourceAddress()), proxy), header.sourcePort()),
+                    new InetSocketAddress(parseAddress(header.destinationAddress()), header.destinationPort()));
         }
     }
 
-    private static InetAddress address(String checked) {
-        return NetUtil.createInetAddressFromIpAddressString(checked);
+    private static InetAddress parseAddress(String ipLiteral) {
+        return NetUtil.createInetAddressFromIpAddressString(ipLiteral);
     }
 
     /** A client on the loopback address of another machine must not count as local for {@code loopback_users}. */
-    static InetAddress client(InetAddress named, InetAddress proxy) {
-        return named.isLoopbackAddress() && !proxy.isLoopbackAddress() ? proxy : named;
+    static InetAddress effectiveClientAddress(InetAddress reported, InetAddress proxy) {
+        return reported.isLoopbackAddress() && !proxy.isLoopbackAddress() ? proxy : reported;
     }
 
-    private void begin(ChannelHandlerContext ctx) {
+    private void startConnection(ChannelHandlerContext ctx) {
         addHandlers.run();
         ctx.fireChannelActive();
     }
@@ -127,7 +128,10 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        refuse(ctx, "its PROXY protocol header is invalid: " + ClientLogin.shown(String.valueOf(root.getMessage())));
+        refuse(
+                ctx,
+                "its PROXY protocol header is invalid: "
+                        + ClientLogin.sanitizeForLog(String.valueOf(root.getMessage())));
     }
 
     private void refuse(ChannelHandlerContext ctx, String reason) {

@@ -17,26 +17,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PublishWindow {
     /** About 8 MiB of messages of 1 KB: more than an event loop hands over and a group commit writes at a time. */
-    public static final int MESSAGES_MAX = 8192;
+    public static final int MAX_MESSAGES = 8192;
 
     /** A message counts once for each of its queues. A larger publish is accepted alone. */
-    public static final long BYTES_MAX = 16L << 20;
+    public static final long MAX_BYTES = 16L << 20;
 
     /**
      * All transactions of a connection may hold this much. A transaction that needs more fails: it cannot slow the
      * client down.
      */
-    static final long HELD_BYTES_MAX = 64L << 20;
+    static final long MAX_TRANSACTION_BYTES = 64L << 20;
 
     private final MessagePool pool;
     private final BooleanSupplier isCongested;
     private final SerialExecutor executor;
     private final PublishMemory memory;
-    private final MessagePool.Share transactions;
-    private int messages;
+    private final MessagePool.Share transactionShare;
+    private int messageCount;
     private long workBytes;
     private boolean isLastDestinationStalled;
-    private long held;
+    private long transactionBytes;
 
     /** @param isCongested true while the journal has more to write than the disk keeps up with */
     public PublishWindow(MessagePool pool, BooleanSupplier isCongested, SerialExecutor executor) {
@@ -44,7 +44,7 @@ public final class PublishWindow {
         this.isCongested = isCongested;
         this.executor = executor;
         this.memory = new PublishMemory(pool, executor);
-        this.transactions = pool.share(MessagePool.Use.TRANSACTIONS);
+        this.transactionShare = pool.share(MessagePool.Use.TRANSACTIONS);
     }
 
     MessagePool pool() {
@@ -60,8 +60,8 @@ public final class PublishWindow {
     }
 
     /** Brings the pool up to date. */
-    public void settle() {
-        memory.settle();
+    public void syncWithPool() {
+        memory.syncWithPool();
     }
 
     /** See {@link PublishMemory#close}. */
@@ -80,7 +80,7 @@ public final class PublishWindow {
     }
 
     private Charge add(Charge charge) {
-        messages++;
+        messageCount++;
         workBytes += charge.workBytes();
         return charge;
     }
@@ -93,55 +93,55 @@ public final class PublishWindow {
 
     /** Takes a publish out of the window. It counts for the node until its charge is released. */
     public void remove(Charge charge) {
-        messages--;
+        messageCount--;
         workBytes -= charge.workBytes();
     }
 
     /** Holds a message for a transaction. @return null, or the reason why the message cannot be held */
-    public @Nullable String hold(int messageBytes) {
-        if (held > 0 && held + messageBytes > HELD_BYTES_MAX) {
-            return "this connection's transactions hold more than " + HELD_BYTES_MAX + " bytes";
+    public @Nullable String reserveForTransaction(int messageBytes) {
+        if (transactionBytes > 0 && transactionBytes + messageBytes > MAX_TRANSACTION_BYTES) {
+            return "this connection's transactions hold more than " + MAX_TRANSACTION_BYTES + " bytes";
         }
-        if (!transactions.takeOrRefuse(messageBytes, held == 0)) {
+        if (!transactionShare.acquireOrRefuse(messageBytes, transactionBytes == 0)) {
             return "the transactions of this node hold more than " + pool.limit(MessagePool.Use.TRANSACTIONS)
                     + " bytes";
         }
-        held += messageBytes;
+        transactionBytes += messageBytes;
         return null;
     }
 
     /** A transaction no longer holds messages of this size. */
-    public void release(long messageBytes) {
+    public void releaseForTransaction(long messageBytes) {
         if (messageBytes > 0) {
-            held -= messageBytes;
-            transactions.release(messageBytes);
+            transactionBytes -= messageBytes;
+            transactionShare.release(messageBytes);
         }
     }
 
     public boolean isFull() {
-        return messages >= MESSAGES_MAX
-                || workBytes >= BYTES_MAX
-                || (messages > 0 && isThrottled(PublishMemory.STEP_BYTES));
+        return messageCount >= MAX_MESSAGES
+                || workBytes >= MAX_BYTES
+                || (messageCount > 0 && isThrottled(PublishMemory.STEP_BYTES));
     }
 
     public boolean isHalfEmpty() {
-        return messages == 0
-                || (messages <= MESSAGES_MAX / 2
-                        && workBytes <= BYTES_MAX / 2
+        return messageCount == 0
+                || (messageCount <= MAX_MESSAGES / 2
+                        && workBytes <= MAX_BYTES / 2
                         && !isThrottled(PublishMemory.STEP_BYTES / 2));
     }
 
     private boolean isThrottled(int allowedBytes) {
-        return ((pool.arePublishesOver() || isCongested.getAsBoolean()) && memory.activeBytes() >= allowedBytes)
+        return ((pool.isPublishLimitExceeded() || isCongested.getAsBoolean()) && memory.activeBytes() >= allowedBytes)
                 || (isLastDestinationStalled && memory.isStalledLimitReached());
     }
 
-    public int messages() {
-        return messages;
+    public int messageCount() {
+        return messageCount;
     }
 
     /** All that the connection holds in the pool, including its transactions. */
     long memoryBytes() {
-        return memory.bytes() + held;
+        return memory.bytes() + transactionBytes;
     }
 }

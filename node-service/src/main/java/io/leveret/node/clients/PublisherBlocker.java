@@ -13,41 +13,41 @@ import org.jspecify.annotations.Nullable;
 public final class PublisherBlocker {
     private final ConnectionRegistry registry;
     private final VhostName vhost;
-    private final ReadingGate reading;
-    private final Consumer<@Nullable String> toClient;
-    private @Nullable CompletableFuture<Void> end;
+    private final ReadingGate readingGate;
+    private final Consumer<@Nullable String> clientNotifier;
+    private @Nullable CompletableFuture<Void> unblocked;
 
-    /** @param toClient gets the reason, and null at the end */
+    /** @param clientNotifier gets the reason, and null at the end */
     public PublisherBlocker(
-            ConnectionRegistry registry, ConnectionContext context, Consumer<@Nullable String> toClient) {
+            ConnectionRegistry registry, ConnectionContext context, Consumer<@Nullable String> clientNotifier) {
         this.registry = registry;
         this.vhost = context.vhost().name();
-        this.reading = context.reading();
-        this.toClient = toClient;
+        this.readingGate = context.readingGate();
+        this.clientNotifier = clientNotifier;
     }
 
-    public void publishing() {
-        String reason = registry.blockedBy(vhost);
-        if (reason != null && !reading.isBlocked()) {
-            reading.block();
-            end = new CompletableFuture<>();
-            toClient.accept(reason);
+    public void onPublishStarted() {
+        String reason = registry.blockedReason(vhost);
+        if (reason != null && !readingGate.isBlocked()) {
+            readingGate.block();
+            unblocked = new CompletableFuture<>();
+            clientNotifier.accept(reason);
         }
     }
 
     /** Completes when the connection may publish again; null if it may now. */
-    public @Nullable CompletionStage<Void> end() {
-        return end;
+    public @Nullable CompletionStage<Void> whenUnblocked() {
+        return unblocked;
     }
 
     /** An alarm is cleared, perhaps not the last one. */
-    public void cleared() {
-        CompletableFuture<Void> ended = end;
-        if (ended != null && registry.blockedBy(vhost) == null) {
-            end = null;
-            toClient.accept(null);
-            reading.unblock();
-            ended.complete(null);
+    public void onAlarmCleared() {
+        CompletableFuture<Void> future = unblocked;
+        if (future != null && registry.blockedReason(vhost) == null) {
+            unblocked = null;
+            clientNotifier.accept(null);
+            readingGate.unblock();
+            future.complete(null);
         }
     }
 }

@@ -8,25 +8,25 @@ import io.leveret.node.runtime.SerialExecutor;
  * confirm, because it may have waited for that. Used on the connection's event loop.
  */
 public final class ReadCoalescer {
-    private final ReadingGate reading;
+    private final ReadingGate readingGate;
     private final SerialExecutor executor;
     private final NodeClock clock;
-    private final ReadCoalescingPolicy coalescing;
-    private long publishes;
+    private final ReadCoalescingPolicy policy;
+    private long lastPublishCount;
 
-    public ReadCoalescer(ReadingGate reading, SerialExecutor executor, NodeClock clock) {
-        this.reading = reading;
+    public ReadCoalescer(ReadingGate readingGate, SerialExecutor executor, NodeClock clock) {
+        this.readingGate = readingGate;
         this.executor = executor;
         this.clock = clock;
-        this.coalescing = new ReadCoalescingPolicy(clock.nanoTime());
+        this.policy = new ReadCoalescingPolicy(clock.nanoTime());
     }
 
     /** The frames of a read of this size are handled. */
     public void afterRead(int bytes) {
-        if (bytes > 0 && reading.publishes() != publishes) {
-            publishes = reading.publishes();
-            if (coalescing.pausesAfter(clock.nanoTime(), publishes, bytes)) {
-                reading.pause(executor.schedule(reading::endPause, ReadCoalescingPolicy.PAUSE_NANOS));
+        if (bytes > 0 && readingGate.publishCount() != lastPublishCount) {
+            lastPublishCount = readingGate.publishCount();
+            if (policy.recordRead(clock.nanoTime(), lastPublishCount, bytes)) {
+                readingGate.pause(executor.schedule(readingGate::endPause, ReadCoalescingPolicy.PAUSE_NANOS));
             }
         }
     }

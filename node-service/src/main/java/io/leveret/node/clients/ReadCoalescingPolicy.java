@@ -20,22 +20,22 @@ final class ReadCoalescingPolicy {
     private static final long PERIOD_NANOS = 20 * PAUSE_NANOS;
 
     /** With fewer publishes in the time of a pause, it would save too little. */
-    private static final int PUBLISHES_MIN = 8;
+    private static final int MIN_PUBLISHES = 8;
 
     /** A read of this size is a good batch, and more may wait behind it. */
     private static final int FULL_READ_BYTES = 32 << 10;
 
     /** Pauses end when the rate falls below this part of what it was without them. */
-    private static final double RATE_KEPT = 0.6;
+    private static final double MIN_RATE_RATIO = 0.6;
 
-    private static final int PERIODS_TO_WAIT_MAX = 64;
+    private static final int MAX_BACKOFF_PERIODS = 64;
 
     private long periodStart;
-    private long publishesBefore;
+    private long publishesAtPeriodStart;
     private double rateWithoutPauses;
     private boolean isPausing;
-    private int periodsToWait;
-    private int nextWait;
+    private int backoffPeriods;
+    private int nextBackoffPeriods;
 
     ReadCoalescingPolicy(long nowNanos) {
         periodStart = nowNanos;
@@ -47,28 +47,28 @@ final class ReadCoalescingPolicy {
      * @param publishes the number of all publishes of the connection so far
      * @return whether to pause before the next read
      */
-    boolean pausesAfter(long nowNanos, long publishes, int readBytes) {
-        long nanos = nowNanos - periodStart;
-        if (nanos >= PERIOD_NANOS) {
-            judge((double) (publishes - publishesBefore) * PAUSE_NANOS / nanos);
+    boolean recordRead(long nowNanos, long publishes, int readBytes) {
+        long elapsedNanos = nowNanos - periodStart;
+        if (elapsedNanos >= PERIOD_NANOS) {
+            evaluatePeriod((double) (publishes - publishesAtPeriodStart) * PAUSE_NANOS / elapsedNanos);
             periodStart = nowNanos;
-            publishesBefore = publishes;
+            publishesAtPeriodStart = publishes;
         }
         return isPausing && readBytes < FULL_READ_BYTES;
     }
 
     /** @param rate publishes in the time of a pause */
-    private void judge(double rate) {
+    private void evaluatePeriod(double rate) {
         if (!isPausing) {
-            periodsToWait = Math.max(0, periodsToWait - 1);
-            isPausing = periodsToWait == 0 && rate >= PUBLISHES_MIN;
+            backoffPeriods = Math.max(0, backoffPeriods - 1);
+            isPausing = backoffPeriods == 0 && rate >= MIN_PUBLISHES;
             rateWithoutPauses = rate;
-        } else if (rate >= RATE_KEPT * rateWithoutPauses) {
-            nextWait = 0;
+        } else if (rate >= MIN_RATE_RATIO * rateWithoutPauses) {
+            nextBackoffPeriods = 0;
         } else {
             isPausing = false;
-            periodsToWait = nextWait;
-            nextWait = Math.min(PERIODS_TO_WAIT_MAX, 2 * nextWait + 1);
+            backoffPeriods = nextBackoffPeriods;
+            nextBackoffPeriods = Math.min(MAX_BACKOFF_PERIODS, 2 * nextBackoffPeriods + 1);
         }
     }
 }

@@ -27,21 +27,21 @@ public final class ReadingGate {
     /** One for each channel that is suspended until the window opens. */
     private final List<Runnable> windowListeners = new ArrayList<>(0);
 
-    private int longBacklogs;
+    private int fullBacklogCount;
     private int publishesAwaitingCopies;
     /** The socket is not read until these have run, or undecoded bytes would pile up. */
     private int scheduledResumes;
 
     private boolean isReplaying;
-    private long stops;
+    private long stopCount;
     private boolean isBodyWaiting;
-    private boolean isUnread;
-    private boolean isWindowShut;
+    private boolean isSlowReader;
+    private boolean isWindowClosed;
     private boolean isBlocked;
     private boolean isClosing;
     private boolean isReading = true;
-    private long publishes;
-    private @Nullable Cancellable pause;
+    private long publishCount;
+    private @Nullable Cancellable pauseTimer;
 
     public ReadingGate(Channel socket, PublishWindow window) {
         this.socket = socket;
@@ -49,39 +49,39 @@ public final class ReadingGate {
     }
 
     /** The number of publishes so far. */
-    long publishes() {
-        return publishes;
+    long publishCount() {
+        return publishCount;
     }
 
     /** Begins a pause of {@link ReadCoalescer}, which is too short to count as a stop. @param timer ends it at the latest */
     void pause(Cancellable timer) {
-        if (pause == null) {
-            pause = timer;
-            update();
+        if (pauseTimer == null) {
+            pauseTimer = timer;
+            updateAutoRead();
         } else {
             timer.cancel();
         }
     }
 
     void endPause() {
-        if (pause != null) {
-            pause.cancel();
-            pause = null;
-            update();
+        if (pauseTimer != null) {
+            pauseTimer.cancel();
+            pauseTimer = null;
+            updateAutoRead();
         }
     }
 
-    public void published() {
-        publishes++;
-        if (!isWindowShut && window.isFull()) {
-            isWindowShut = true;
-            update();
+    public void onPublished() {
+        publishCount++;
+        if (!isWindowClosed && window.isFull()) {
+            isWindowClosed = true;
+            updateAutoRead();
         }
     }
 
-    public void answered() {
-        if (isWindowShut && window.isHalfEmpty()) {
-            isWindowShut = false;
+    public void onWindowReleased() {
+        if (isWindowClosed && window.isHalfEmpty()) {
+            isWindowClosed = false;
             scheduleResume();
             List.copyOf(windowListeners).forEach(Runnable::run);
         }
@@ -98,14 +98,14 @@ public final class ReadingGate {
         }
     }
 
-    public boolean isWindowShut() {
-        return isWindowShut;
+    public boolean isWindowClosed() {
+        return isWindowClosed;
     }
 
     /** A publish starts to wait for memory for its copies. */
     public void onCopyWaitStarted() {
         publishesAwaitingCopies++;
-        update();
+        updateAutoRead();
     }
 
     public void onCopyWaitEnded() {
@@ -117,21 +117,21 @@ public final class ReadingGate {
         scheduledResumes++;
         window.executor().execute(() -> {
             isReplaying = true;
-            readAgain();
+            replay();
             isReplaying = false;
             scheduledResumes--;
-            update();
+            updateAutoRead();
         });
     }
 
     /** Whether the connection must not decode further frames. It gets the remaining bytes again when the pause ends. */
     public boolean isPaused() {
-        return !isClosing && (isWindowShut || publishesAwaitingCopies > 0);
+        return !isClosing && (isWindowClosed || publishesAwaitingCopies > 0);
     }
 
     /** Whether a pause holds back a publish, or the bytes that are left in the buffer. */
     public boolean hasPausedInput(boolean hasBufferedBytes) {
-        boolean isReplayDue = isWindowShut || scheduledResumes > (isReplaying ? 1 : 0);
+        boolean isReplayDue = isWindowClosed || scheduledResumes > (isReplaying ? 1 : 0);
         return hasWaitingPublish() || (!isClosing && hasBufferedBytes && isReplayDue);
     }
 
@@ -145,43 +145,43 @@ public final class ReadingGate {
     }
 
     /** How often reading has stopped. */
-    long stops() {
-        return stops;
+    long stopCount() {
+        return stopCount;
     }
 
-    public void backlog(boolean isLong) {
-        longBacklogs += isLong ? 1 : -1;
-        update();
+    public void onBacklogChanged(boolean isFull) {
+        fullBacklogCount += isFull ? 1 : -1;
+        updateAutoRead();
     }
 
     /** A body begins (true) or ends to wait for memory. */
-    void awaitMemory(boolean isWaiting) {
+    void setBodyWaiting(boolean isWaiting) {
         if (isBodyWaiting != isWaiting) {
             isBodyWaiting = isWaiting;
-            update();
+            updateAutoRead();
         }
     }
 
     /** The client leaves too much unread (true), or no longer does. */
-    void unread(boolean isMuch) {
-        isUnread = isMuch;
-        update();
+    void setSlowReader(boolean isSlow) {
+        isSlowReader = isSlow;
+        updateAutoRead();
     }
 
     void block() {
         isBlocked = true;
-        update();
+        updateAutoRead();
     }
 
     /** The connection gets what it had read before it was blocked. */
     void unblock() {
         isBlocked = false;
-        update();
-        readAgain();
+        updateAutoRead();
+        replay();
     }
 
     /** The connection gets the bytes again that it has left in the buffer. */
-    public void readAgain() {
+    public void replay() {
         SocketHandler.replay(socket);
     }
 
@@ -189,12 +189,12 @@ public final class ReadingGate {
         return window;
     }
 
-    public void closing() {
+    public void onClosing() {
         if (isPaused()) {
             scheduleResume();
         }
         isClosing = true;
-        update();
+        updateAutoRead();
     }
 
     public boolean isBlocked() {
@@ -208,27 +208,27 @@ public final class ReadingGate {
     /**
      * The state of a running connection for listings: running, blocking, blocked or flow.
      *
-     * @param isAlarmed whether there is an alarm, which blocks the connection at its next publish
+     * @param hasAlarm whether there is an alarm, which blocks the connection at its next publish
      */
-    public String shown(boolean isAlarmed) {
+    public String listingState(boolean hasAlarm) {
         if (isBlocked) {
             return "blocked";
-        } else if (isAlarmed) {
+        } else if (hasAlarm) {
             return "blocking";
         }
         return isReading ? "running" : "flow";
     }
 
-    private void update() {
+    private void updateAutoRead() {
         boolean wasReading = isReading;
         isReading = isClosing
                 || (!isPaused()
                         && scheduledResumes == 0
                         && !isBlocked
-                        && !isUnread
-                        && longBacklogs == 0
+                        && !isSlowReader
+                        && fullBacklogCount == 0
                         && !isBodyWaiting);
-        stops += wasReading && !isReading ? 1 : 0;
-        socket.config().setAutoRead(isReading && pause == null);
+        stopCount += wasReading && !isReading ? 1 : 0;
+        socket.config().setAutoRead(isReading && pauseTimer == null);
     }
 }

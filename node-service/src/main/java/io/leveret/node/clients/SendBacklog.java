@@ -41,7 +41,7 @@ final class SendBacklog {
     private final ArrayDeque<Item> inMemory = new ArrayDeque<>(0);
 
     /** The content of the first spooled entry, once it has been read. */
-    private @Nullable ByteBuf loaded;
+    private @Nullable ByteBuf loadedFrames;
 
     private long memoryBytes;
     private long unreadBytes;
@@ -71,7 +71,7 @@ final class SendBacklog {
     /** Encodes a large body piece by piece. */
     @FunctionalInterface
     interface Encoder {
-        int write(ByteBuf into, int offset);
+        int write(ByteBuf target, int offset);
     }
 
     private sealed interface Item permits EncodedFrames, LargeBody {}
@@ -95,7 +95,7 @@ final class SendBacklog {
         private final SendSpool.Entry entry;
         private final int unreadBytes;
         /** The frames, if the file could not be written. */
-        private @Nullable ByteBuf unwritten;
+        private @Nullable ByteBuf unwrittenFrames;
 
         SpooledFrames(SendSpool.Entry entry, int unreadBytes) {
             this.entry = entry;
@@ -129,19 +129,19 @@ final class SendBacklog {
 
     void add(int bodyBytes, Encoder encoder) {
         if (!isClosed) {
-            int unread = isEmpty() ? 0 : bodyBytes;
-            add(new LargeBody(bodyBytes, encoder, unread), bodyBytes, unread);
+            int itemUnreadBytes = isEmpty() ? 0 : bodyBytes;
+            add(new LargeBody(bodyBytes, encoder, itemUnreadBytes), bodyBytes, itemUnreadBytes);
         }
     }
 
-    private void add(Item item, int bytes, int unread) {
+    private void add(Item item, int bytes, int itemUnreadBytes) {
         inMemory.add(item);
-        unreadBytes += unread;
-        account(bytes);
+        unreadBytes += itemUnreadBytes;
+        adjustMemoryUsage(bytes);
         scheduleCheck();
     }
 
-    private void account(long delta) {
+    private void adjustMemoryUsage(long delta) {
         memoryBytes += delta;
         spool.memory().addBacklog(delta);
     }
@@ -153,11 +153,11 @@ final class SendBacklog {
             return pollSpooled();
         }
         Item first = inMemory.peek();
-        if (first instanceof LargeBody large) {
-            unreadBytes -= large.unreadBytes;
-            large.unreadBytes = 0;
+        if (first instanceof LargeBody largeBody) {
+            unreadBytes -= largeBody.unreadBytes;
+            largeBody.unreadBytes = 0;
             ByteBuf frames = owner.allocate(bufferBytes);
-            encode(large, frames, bufferBytes / 2);
+            encode(largeBody, frames, bufferBytes / 2);
             return frames;
         } else if (first instanceof EncodedFrames encoded) {
             unreadBytes -= encoded.frames().readableBytes();
@@ -167,18 +167,18 @@ final class SendBacklog {
         return null;
     }
 
-    private void encode(LargeBody large, ByteBuf into, int minBytes) {
-        while (large.offset < large.bytes && into.readableBytes() < minBytes) {
-            large.offset = large.encoder.write(into, large.offset);
+    private void encode(LargeBody largeBody, ByteBuf target, int minBytes) {
+        while (largeBody.offset < largeBody.bytes && target.readableBytes() < minBytes) {
+            largeBody.offset = largeBody.encoder.write(target, largeBody.offset);
         }
-        if (large.offset == large.bytes) {
-            removeFirst(large.bytes);
+        if (largeBody.offset == largeBody.bytes) {
+            removeFirst(largeBody.bytes);
         }
     }
 
     private void removeFirst(int bytes) {
         inMemory.remove();
-        account(-bytes);
+        adjustMemoryUsage(-bytes);
         if (inMemory.isEmpty()) {
             isSpilling = false;
             hasCaughtUp |= spooled.isEmpty();
@@ -190,21 +190,21 @@ final class SendBacklog {
             return null;
         }
         SpooledFrames first = spooled.element();
-        ByteBuf frames = loaded == null ? first.unwritten : loaded;
+        ByteBuf frames = loadedFrames == null ? first.unwrittenFrames : loadedFrames;
         if (frames != null) {
-            if (loaded == null) {
+            if (loadedFrames == null) {
                 failedWrites--;
-                account(-frames.capacity());
+                adjustMemoryUsage(-frames.capacity());
             }
-            loaded = null;
+            loadedFrames = null;
             spooled.remove();
             unreadBytes -= first.unreadBytes;
             spool.delete(List.of(first.entry));
         } else {
             isLoading = true;
-            ByteBuf into = owner.allocate(first.entry.bytes());
-            spool.read(first.entry, into)
-                    .whenComplete((done, failure) -> executor.execute(() -> onLoaded(into, failure)));
+            ByteBuf target = owner.allocate(first.entry.bytes());
+            spool.read(first.entry, target)
+                    .whenComplete((ignored, failure) -> executor.execute(() -> onLoaded(target, failure)));
         }
         return frames;
     }
@@ -214,10 +214,10 @@ final class SendBacklog {
             frames.release();
             return;
         }
-        if (spooled.element().unwritten != null) {
+        if (spooled.element().unwrittenFrames != null) {
             frames.release();
         } else if (failure == null) {
-            loaded = frames;
+            loadedFrames = frames;
         } else {
             frames.release();
             owner.disconnect("has unsent data in a temporary file that cannot be read (" + failure + ")");
@@ -237,13 +237,13 @@ final class SendBacklog {
 
     private void check() {
         isCheckScheduled = false;
-        boolean isHolding = !hasCaughtUp && memoryBytes > 0;
-        blockingChecks = isHolding && spool.memory().isBacklogBlocking() ? blockingChecks + 1 : 0;
+        boolean isBehind = !hasCaughtUp && memoryBytes > 0;
+        blockingChecks = isBehind && spool.memory().isBacklogBlocking() ? blockingChecks + 1 : 0;
         if (blockingChecks > (memoryBytes >= LARGE_BACKLOG_BYTES ? 1 : 2) * MAX_BLOCKING_CHECKS) {
             owner.disconnect("blocks other clients with " + memoryBytes + " unsent bytes, and " + spoolProblem());
             return;
         }
-        if (isHolding && canSpill() && spool.memory().isBacklogContended(memoryBytes)) {
+        if (isBehind && canSpill() && spool.memory().isBacklogContended(memoryBytes)) {
             if (!isSpillLogged) {
                 isSpillLogged = true;
                 LOG.info("client {} reads slowly: moving {} unsent bytes to disk", owner.name(), memoryBytes);
@@ -268,16 +268,16 @@ final class SendBacklog {
     private void spill() {
         while (isSpilling && pendingWrites < MAX_PENDING_WRITES && canSpill()) {
             ByteBuf frames = owner.allocate((int) Math.min(SPOOL_BUFFER_BYTES, memoryBytes));
-            int unread = 0;
+            int itemUnreadBytes = 0;
             while (!inMemory.isEmpty() && frames.readableBytes() < SPOOL_BUFFER_BYTES / 2) {
-                unread += moveFirst(frames);
+                itemUnreadBytes += moveFirst(frames);
             }
-            SpooledFrames next = new SpooledFrames(spool.newEntry(frames.readableBytes()), unread);
+            SpooledFrames next = new SpooledFrames(spool.newEntry(frames.readableBytes()), itemUnreadBytes);
             spooled.add(next);
             int capacity = frames.capacity();
             pendingWrites++;
             spool.memory().addBacklog(capacity);
-            spool.write(next.entry, frames).whenComplete((done, failure) -> {
+            spool.write(next.entry, frames).whenComplete((ignored, failure) -> {
                 if (failure == null) {
                     frames.release();
                     spool.memory().addBacklog(-capacity);
@@ -290,18 +290,18 @@ final class SendBacklog {
     }
 
     /** Appends the first item, or a piece of it, to the buffer. Returns how much of {@link #unreadBytes} has moved. */
-    private int moveFirst(ByteBuf into) {
+    private int moveFirst(ByteBuf target) {
         Item first = inMemory.element();
-        if (first instanceof LargeBody large) {
-            int from = large.offset;
-            encode(large, into, SPOOL_BUFFER_BYTES / 2);
-            int moved = Math.min(large.unreadBytes, large.offset - from);
-            large.unreadBytes -= moved;
-            return moved;
+        if (first instanceof LargeBody largeBody) {
+            int from = largeBody.offset;
+            encode(largeBody, target, SPOOL_BUFFER_BYTES / 2);
+            int movedBytes = Math.min(largeBody.unreadBytes, largeBody.offset - from);
+            largeBody.unreadBytes -= movedBytes;
+            return movedBytes;
         }
         ByteBuf frames = ((EncodedFrames) first).frames();
         int bytes = frames.readableBytes();
-        into.writeBytes(frames);
+        target.writeBytes(frames);
         removeFirst(frames.capacity());
         frames.release();
         return bytes;
@@ -316,7 +316,7 @@ final class SendBacklog {
     /** Keeps the frames in memory, so a client that reads still gets them. */
     private void onWriteFailed(SpooledFrames failed, ByteBuf frames, Throwable failure) {
         pendingWrites--;
-        if (!spooled.contains(failed) || (failed == spooled.peek() && loaded != null)) {
+        if (!spooled.contains(failed) || (failed == spooled.peek() && loadedFrames != null)) {
             spool.memory().addBacklog(-frames.capacity());
             frames.release();
             return;
@@ -326,7 +326,7 @@ final class SendBacklog {
             LOG.warn("cannot write the temporary files of client {}: {}", owner.name(), failure.toString());
         }
         failedWrites++;
-        failed.unwritten = frames.readerIndex(0);
+        failed.unwrittenFrames = frames.readerIndex(0);
         memoryBytes += frames.capacity();
         scheduleCheck();
     }
@@ -334,37 +334,37 @@ final class SendBacklog {
     /**
      * Drops everything, and all that is added later. Idempotent.
      *
-     * @param leading takes ownership of the encoded frames that precede any large body or spooled entry
+     * @param leadingFramesConsumer takes ownership of the encoded frames that precede any large body or spooled entry
      */
-    void close(Consumer<ByteBuf> leading) {
+    void close(Consumer<ByteBuf> leadingFramesConsumer) {
         isClosed = true;
         isSpilling = false;
         boolean isLeading = spooled.isEmpty();
-        for (Item each = inMemory.poll(); each != null; each = inMemory.poll()) {
-            if (!(each instanceof EncodedFrames encoded)) {
+        for (Item item = inMemory.poll(); item != null; item = inMemory.poll()) {
+            if (!(item instanceof EncodedFrames encoded)) {
                 isLeading = false;
             } else if (isLeading) {
-                leading.accept(encoded.frames());
+                leadingFramesConsumer.accept(encoded.frames());
             } else {
                 encoded.frames().release();
             }
         }
         if (!spooled.isEmpty()) {
-            for (SpooledFrames each : spooled) {
-                if (each.unwritten != null) {
-                    each.unwritten.release();
+            for (SpooledFrames frames : spooled) {
+                if (frames.unwrittenFrames != null) {
+                    frames.unwrittenFrames.release();
                 }
             }
-            spool.delete(spooled.stream().map(each -> each.entry).toList());
+            spool.delete(spooled.stream().map(frames -> frames.entry).toList());
             spooled.clear();
         }
-        if (loaded != null) {
-            loaded.release();
-            loaded = null;
+        if (loadedFrames != null) {
+            loadedFrames.release();
+            loadedFrames = null;
         }
         unreadBytes = 0;
         if (memoryBytes > 0) {
-            account(-memoryBytes);
+            adjustMemoryUsage(-memoryBytes);
         }
     }
 

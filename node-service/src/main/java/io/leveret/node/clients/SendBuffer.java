@@ -27,45 +27,45 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SendBuffer implements SlowClientMonitor.OutputCounters {
     /** Large enough for one system call to be cheap per message, small enough to stay in the cache. */
-    private static final int BUFFER_BYTES_MAX = 256 << 10;
+    private static final int MAX_BUFFER_BYTES = 256 << 10;
 
-    private static final int BUFFER_BYTES_MIN = 4 << 10;
+    private static final int MIN_BUFFER_BYTES = 4 << 10;
     /** The largest buffer while memory is scarce. */
-    private static final int BUFFER_BYTES_SCARCE = 16 << 10;
+    private static final int LOW_MEMORY_BUFFER_BYTES = 16 << 10;
 
-    private static final WriteBufferWaterMark USUAL_MARKS = new WriteBufferWaterMark(128 << 10, 512 << 10);
-    private static final WriteBufferWaterMark SCARCE_MARKS =
-            new WriteBufferWaterMark(BUFFER_BYTES_SCARCE / 2, BUFFER_BYTES_SCARCE);
+    private static final WriteBufferWaterMark DEFAULT_WATER_MARKS = new WriteBufferWaterMark(128 << 10, 512 << 10);
+    private static final WriteBufferWaterMark LOW_MEMORY_WATER_MARKS =
+            new WriteBufferWaterMark(LOW_MEMORY_BUFFER_BYTES / 2, LOW_MEMORY_BUFFER_BYTES);
     /** A body of this size or more is encoded as the socket accepts it. */
     public static final int LARGE_BODY_BYTES = 512 << 10;
     /** A fast socket must not occupy the event loop for longer. */
-    private static final int PUMPS_PER_TURN_MAX = 8;
+    private static final int MAX_DRAINS_PER_FLUSH = 8;
 
     private final Channel socket;
     private final SerialExecutor executor;
-    private final Runnable whenWritable;
-    private final Consumer<String> giveUp;
-    private final SlowClientMonitor unread;
-    private final ReadingGate reading;
-    private final Runnable flush = this::flush;
+    private final Runnable writableCallback;
+    private final Consumer<String> closeConnection;
+    private final SlowClientMonitor slowClientMonitor;
+    private final ReadingGate readingGate;
+    private final Runnable flushTask = this::flush;
     private final SendBacklog backlog;
 
     @Nullable
     private ByteBuf buffer;
 
-    private int bufferBytesMax = BUFFER_BYTES_MAX;
-    private int nextCapacity = BUFFER_BYTES_MIN;
-    private int unflushed;
-    private boolean isFlushPlanned;
-    private boolean isEnding;
+    private int maxBufferBytes = MAX_BUFFER_BYTES;
+    private int nextCapacity = MIN_BUFFER_BYTES;
+    private int unflushedBytes;
+    private boolean isFlushScheduled;
+    private boolean isShutdownPending;
     private volatile boolean isFull;
-    private volatile boolean isWaiting;
+    private volatile boolean hasBacklog;
     private long sentBytes;
 
     /** Encodes a large body. */
     public interface BodyEncoder {
         /** Writes one piece, which begins at this offset of the body. @return where the next begins */
-        int write(ByteBuf into, int at);
+        int write(ByteBuf target, int offset);
     }
 
     private final class BacklogOwner implements SendBacklog.Owner {
@@ -86,78 +86,81 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
 
         @Override
         public void disconnect(String reason) {
-            giveUp.accept(reason);
+            closeConnection.accept(reason);
         }
     }
 
     /**
-     * @param reading is stopped while the client leaves too much unread
-     * @param whenWritable runs on the loop when queues may deliver more after {@link #isWritable} was false
-     * @param giveUp closes the connection; runs on the loop, with the reason for the log
+     * @param readingGate is stopped while the client leaves too much unread
+     * @param writableCallback runs on the loop when queues may deliver more after {@link #isWritable} was false
+     * @param closeConnection closes the connection; runs on the loop, with the reason for the log
      */
     public SendBuffer(
             Channel socket,
             SerialExecutor executor,
-            ReadingGate reading,
+            ReadingGate readingGate,
             SendSpool spool,
-            Runnable whenWritable,
-            Consumer<String> giveUp) {
+            Runnable writableCallback,
+            Consumer<String> closeConnection) {
         this.socket = socket;
         this.executor = executor;
-        this.whenWritable = whenWritable;
-        this.giveUp = giveUp;
-        this.reading = reading;
+        this.writableCallback = writableCallback;
+        this.closeConnection = closeConnection;
+        this.readingGate = readingGate;
         this.backlog = new SendBacklog(new BacklogOwner(), executor, spool);
-        socket.config().setWriteBufferWaterMark(USUAL_MARKS);
-        this.unread = new SlowClientMonitor(
-                this, executor, reading, () -> giveUp.accept("is not reading from its socket (send timeout)"));
+        socket.config().setWriteBufferWaterMark(DEFAULT_WATER_MARKS);
+        this.slowClientMonitor = new SlowClientMonitor(
+                this,
+                executor,
+                readingGate,
+                () -> closeConnection.accept("is not reading from its socket (send timeout)"));
     }
 
     /** Whether the client has left so much unread that its commands must wait. */
-    public boolean isUnread() {
-        return unread.isMuch();
+    public boolean isSlowReader() {
+        return slowClientMonitor.isBacklogged();
     }
 
     /** Whether queues may deliver more. Any thread; the answer may be outdated at once. */
     public boolean isWritable() {
-        return !isFull && !isWaiting && socket.isWritable();
+        return !isFull && !hasBacklog && socket.isWritable();
     }
 
-    /** Sends a large body as the socket accepts it. {@link #written} must follow. */
-    public void stream(int bodyBytes, BodyEncoder encoder) {
-        cut();
+    /** Sends a large body as the socket accepts it. {@link #onFrameWritten} must follow. */
+    public void streamBody(int bodyBytes, BodyEncoder encoder) {
+        finishBuffer();
         backlog.add(bodyBytes, encoder::write);
-        isWaiting = true;
-        unread.look();
+        hasBacklog = true;
+        slowClientMonitor.checkBacklog();
     }
 
     /** Sends the buffer, then closes the socket. Frames that wait on disk or behind a large body are dropped. */
     public void flushAndClose() {
         backlog.close(this::write);
-        isWaiting = false;
-        cut();
+        hasBacklog = false;
+        finishBuffer();
         socket.writeAndFlush(socket.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
     }
 
     /** Sends everything, then the end of the stream. The socket can still be read. */
     public void shutDownWhenSent() {
-        isEnding = true;
-        written();
+        isShutdownPending = true;
+        onFrameWritten();
     }
 
     private void shutDown() {
-        isEnding = false;
+        isShutdownPending = false;
         SslHandler tls = socket.pipeline().get(SslHandler.class);
         ChannelFuture sent = tls == null ? socket.writeAndFlush(Unpooled.EMPTY_BUFFER) : tls.closeOutbound();
-        sent.addListener(done -> ((DuplexChannel) socket).shutdownOutput());
+        sent.addListener(ignored -> ((DuplexChannel) socket).shutdownOutput());
     }
 
     /** Drops everything: the socket is closed. */
     public void discard() {
-        isEnding = false;
-        unread.stop();
+        isShutdownPending = false;
+        slowClientMonitor.stop();
         backlog.close(ByteBuf::release);
-        isWaiting = false;
+        hasBacklog = false;
         if (buffer != null) {
             buffer.release();
             buffer = null;
@@ -170,7 +173,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
 
     /** What was sent, without what waits in the socket's queue. The first buffer there can be sent in part. */
     @Override
-    public long takenBytes() {
+    public long acceptedBytes() {
         var pending = socket.unsafe().outboundBuffer();
         return pending == null ? sentBytes : sentBytes - pending.totalPendingWriteBytes() + pending.currentProgress();
     }
@@ -178,20 +181,20 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
     @Override
     public long pendingBytes() {
         var pending = socket.unsafe().outboundBuffer();
-        return unflushed + backlog.unreadBytes() + (pending == null ? 0 : pending.totalPendingWriteBytes());
+        return unflushedBytes + backlog.unreadBytes() + (pending == null ? 0 : pending.totalPendingWriteBytes());
     }
 
-    /** As {@link #open()}, for about so many bytes. */
-    public ByteBuf open(int bytes) {
+    /** As {@link #openBuffer()}, for about so many bytes. */
+    public ByteBuf openBuffer(int bytes) {
         ByteBuf current = buffer;
         if (current != null && current.writableBytes() < bytes) {
-            cut(); // a buffer that grows is copied
+            finishBuffer(); // a buffer that grows is copied
         }
-        return open();
+        return openBuffer();
     }
 
-    /** The buffer for the next frame. {@link #written} must follow. */
-    public ByteBuf open() {
+    /** The buffer for the next frame. {@link #onFrameWritten} must follow. */
+    public ByteBuf openBuffer() {
         ByteBuf current = buffer;
         if (current == null) {
             current = allocate(nextCapacity);
@@ -208,108 +211,108 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
             if (!DirectMemory.isExhausted(e)) {
                 throw e;
             }
-            executor.execute(() -> giveUp.accept("needs a send buffer, but direct memory is exhausted"));
+            executor.execute(() -> closeConnection.accept("needs a send buffer, but direct memory is exhausted"));
             return socket.alloc().heapBuffer(bytes);
         }
     }
 
     private void adaptToMemory() {
         boolean isScarce = DirectMemory.isScarce();
-        if (isScarce == (bufferBytesMax == BUFFER_BYTES_MAX)) {
-            bufferBytesMax = isScarce ? BUFFER_BYTES_SCARCE : BUFFER_BYTES_MAX;
-            nextCapacity = Math.min(nextCapacity, bufferBytesMax);
-            socket.config().setWriteBufferWaterMark(isScarce ? SCARCE_MARKS : USUAL_MARKS);
+        if (isScarce == (maxBufferBytes == MAX_BUFFER_BYTES)) {
+            maxBufferBytes = isScarce ? LOW_MEMORY_BUFFER_BYTES : MAX_BUFFER_BYTES;
+            nextCapacity = Math.min(nextCapacity, maxBufferBytes);
+            socket.config().setWriteBufferWaterMark(isScarce ? LOW_MEMORY_WATER_MARKS : DEFAULT_WATER_MARKS);
         }
     }
 
-    public void written() {
-        if (buffer != null && buffer.readableBytes() >= bufferBytesMax) {
-            cut();
+    public void onFrameWritten() {
+        if (buffer != null && buffer.readableBytes() >= maxBufferBytes) {
+            finishBuffer();
         }
-        if (!isFlushPlanned) {
-            isFlushPlanned = true;
-            executor.atEndOfBatch(flush);
+        if (!isFlushScheduled) {
+            isFlushScheduled = true;
+            executor.atEndOfBatch(flushTask);
         }
     }
 
     /** Hands the buffer to the socket, without a system call yet. */
-    private void cut() {
-        ByteBuf full = buffer;
-        if (full == null) {
+    private void finishBuffer() {
+        ByteBuf finished = buffer;
+        if (finished == null) {
             return;
         }
         buffer = null;
-        int bytes = full.readableBytes();
+        int bytes = finished.readableBytes();
         // The next batch is probably like this one.
         nextCapacity =
-                Math.max(BUFFER_BYTES_MIN, Math.min(bufferBytesMax, Integer.highestOneBit(unflushed + bytes) * 2));
+                Math.max(MIN_BUFFER_BYTES, Math.min(maxBufferBytes, Integer.highestOneBit(unflushedBytes + bytes) * 2));
         if (backlog.isEmpty() && (socket.isWritable() || backlog.isClosed())) {
-            write(full);
+            write(finished);
         } else {
-            backlog.add(full);
-            isWaiting = true;
+            backlog.add(finished);
+            hasBacklog = true;
         }
-        unread.look();
+        slowClientMonitor.checkBacklog();
     }
 
     private void write(ByteBuf frames) {
         int bytes = frames.readableBytes();
         sentBytes += bytes;
-        unflushed += bytes;
-        isFull = unflushed >= bufferBytesMax;
+        unflushedBytes += bytes;
+        isFull = unflushedBytes >= maxBufferBytes;
         socket.write(frames, socket.voidPromise());
     }
 
     /** Writes the backlog until the socket is full. Returns false if it has no more frames for now. */
-    private boolean pump() {
+    private boolean drainBacklog() {
         boolean hasMore = !backlog.isEmpty();
         while (hasMore && socket.isWritable()) {
-            ByteBuf frames = backlog.poll(bufferBytesMax);
+            ByteBuf frames = backlog.poll(maxBufferBytes);
             if (frames != null) {
                 write(frames);
             }
             hasMore = frames != null && !backlog.isEmpty();
         }
-        isWaiting = !backlog.isEmpty();
+        hasBacklog = !backlog.isEmpty();
         return hasMore;
     }
 
     /** The socket accepts more bytes again. @return whether queues may deliver more */
-    public boolean takeMore() {
+    public boolean onSocketWritable() {
         if (!backlog.isEmpty()) {
             flush();
         }
-        unread.look();
+        slowClientMonitor.checkBacklog();
         return isWritable();
     }
 
     private void flush() {
-        isFlushPlanned = false;
-        reading.endPause();
+        isFlushScheduled = false;
+        readingGate.endPause();
         adaptToMemory();
         boolean wasFull = isFull;
-        cut();
-        boolean wasWaiting = isWaiting;
-        boolean hasMore = pump();
-        unflushed = 0;
+        finishBuffer();
+        boolean hadBacklog = hasBacklog;
+        boolean hasMore = drainBacklog();
+        unflushedBytes = 0;
         isFull = false;
         socket.flush();
-        for (int turns = 0; hasMore && socket.isWritable(); turns++) {
-            if (turns == PUMPS_PER_TURN_MAX) {
-                executor.execute(flush);
+        for (int drains = 0; hasMore && socket.isWritable(); drains++) {
+            if (drains == MAX_DRAINS_PER_FLUSH) {
+                executor.execute(flushTask);
                 break;
             }
-            hasMore = pump();
-            unflushed = 0;
+            hasMore = drainBacklog();
+            unflushedBytes = 0;
             socket.flush();
         }
         isFull = false;
-        if ((wasFull || wasWaiting) && isWritable()) {
+        if ((wasFull || hadBacklog) && isWritable()) {
             // Runs as a task of its own, so that one fast consumer does not occupy the event loop.
-            executor.execute(whenWritable);
+            executor.execute(writableCallback);
         }
-        unread.flushed();
-        if (isEnding && !isWaiting) {
+        slowClientMonitor.onFlushed();
+        if (isShutdownPending && !hasBacklog) {
             shutDown();
         }
     }

@@ -37,13 +37,13 @@ public final class SendSpool implements AutoCloseable {
     private final Path directory;
     private final Executor worker;
     private final LongSupplier freeDiskBytes;
-    private final AtomicLong lastNumber = new AtomicLong();
-    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong lastFileNumber = new AtomicLong();
+    private final AtomicLong spooledBytes = new AtomicLong();
     /** Used only by the worker. */
     private final byte[] chunk = new byte[64 << 10];
 
     /** Every operation deletes these first, so none is left if the worker rejects a task. */
-    private final Queue<Entry> obsolete = new ConcurrentLinkedQueue<>();
+    private final Queue<Entry> pendingDeletes = new ConcurrentLinkedQueue<>();
 
     /** Guarded by this. */
     private boolean isClosed;
@@ -85,8 +85,8 @@ public final class SendSpool implements AutoCloseable {
     public void clear() throws IOException {
         if (Files.isDirectory(directory)) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-                for (Path each : files) {
-                    Files.deleteIfExists(each);
+                for (Path path : files) {
+                    Files.deleteIfExists(path);
                 }
             }
         }
@@ -104,13 +104,13 @@ public final class SendSpool implements AutoCloseable {
     }
 
     boolean hasCapacity() {
-        return bytes.get() < freeDiskBytes.getAsLong() / DISK_SHARE_DIVISOR;
+        return spooledBytes.get() < freeDiskBytes.getAsLong() / DISK_SHARE_DIVISOR;
     }
 
     /** Allocates an entry, which must be deleted later. */
     Entry newEntry(int entryBytes) {
-        bytes.addAndGet(entryBytes);
-        return new Entry(lastNumber.incrementAndGet(), entryBytes);
+        spooledBytes.addAndGet(entryBytes);
+        return new Entry(lastFileNumber.incrementAndGet(), entryBytes);
     }
 
     /** The caller must not use the buffer before the stage completes. */
@@ -133,24 +133,24 @@ public final class SendSpool implements AutoCloseable {
     }
 
     /** Fills an empty buffer. The caller must not use it before the stage completes. */
-    CompletionStage<Void> read(Entry entry, ByteBuf into) {
+    CompletionStage<Void> read(Entry entry, ByteBuf target) {
         return submit(() -> {
             try (InputStream file = new FileInputStream(path(entry).toFile())) {
-                while (into.readableBytes() < entry.bytes()) {
+                while (target.readableBytes() < entry.bytes()) {
                     int length = file.read(chunk);
                     if (length < 0) {
                         throw new EOFException(path(entry).toString());
                     }
-                    into.writeBytes(chunk, 0, length);
+                    target.writeBytes(chunk, 0, length);
                 }
             }
         });
     }
 
     void delete(List<Entry> entries) {
-        for (Entry each : entries) {
-            each.isDeleted = true;
-            obsolete.add(each);
+        for (Entry entry : entries) {
+            entry.isDeleted = true;
+            pendingDeletes.add(entry);
         }
         submit(() -> {});
     }
@@ -159,12 +159,12 @@ public final class SendSpool implements AutoCloseable {
         if (isClosed) {
             throw new IOException("the node is stopping");
         }
-        for (Entry each = obsolete.poll(); each != null; each = obsolete.poll()) {
-            bytes.addAndGet(-each.bytes());
+        for (Entry entry = pendingDeletes.poll(); entry != null; entry = pendingDeletes.poll()) {
+            spooledBytes.addAndGet(-entry.bytes());
             try {
-                Files.deleteIfExists(path(each));
+                Files.deleteIfExists(path(entry));
             } catch (IOException e) {
-                LOG.warn("cannot delete the temporary file {}: {}", path(each), e.toString());
+                LOG.warn("cannot delete the temporary file {}: {}", path(entry), e.toString());
             }
         }
         operation.run();

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * <ul>
  *   <li>When much is unread, the node stops to read from the client. This bounds the answers to its requests, the
  *       confirms and the returned messages. Deliveries stop earlier ({@link SendBuffer#isWritable}).
- *   <li>A client that takes nothing for {@link #SILENT_SECONDS_MAX} is disconnected, as in RabbitMQ. Its queues get back
+ *   <li>A client that takes nothing for {@link #MAX_STALL_SECONDS} is disconnected, as in RabbitMQ. Its queues get back
  *       what it has not acknowledged.
  * </ul>
  *
@@ -18,74 +18,74 @@ import java.util.concurrent.TimeUnit;
  */
 public final class SlowClientMonitor {
     /** More than the deliveries that are on their way when a queue on another node learns that it has to pause. */
-    public static final long UNREAD_BYTES_MAX = 16L << 20;
+    public static final long MAX_UNREAD_BYTES = 16L << 20;
 
-    static final int SILENT_SECONDS_MAX = 30;
+    static final int MAX_STALL_SECONDS = 30;
 
-    private final OutputCounters sending;
+    private final OutputCounters output;
     private final SerialExecutor executor;
-    private final ReadingGate reading;
-    private final Runnable giveUp;
-    private boolean isMuch;
-    private boolean isWaiting;
-    private long takenBefore;
+    private final ReadingGate readingGate;
+    private final Runnable onTimeout;
+    private boolean isBacklogged;
+    private boolean isTimerRunning;
+    private long acceptedBytesAtTimerStart;
     private Cancellable timer = () -> {};
 
     /** The output of the connection. */
     interface OutputCounters {
         /** Bytes that the socket has accepted. The number of bytes that wait may change it by a few. */
-        long takenBytes();
+        long acceptedBytes();
 
         /** Bytes, sent or waiting to be sent, that the socket has not accepted. */
         long pendingBytes();
     }
 
-    SlowClientMonitor(OutputCounters sending, SerialExecutor executor, ReadingGate reading, Runnable giveUp) {
-        this.sending = sending;
+    SlowClientMonitor(OutputCounters output, SerialExecutor executor, ReadingGate readingGate, Runnable onTimeout) {
+        this.output = output;
         this.executor = executor;
-        this.reading = reading;
-        this.giveUp = giveUp;
+        this.readingGate = readingGate;
+        this.onTimeout = onTimeout;
     }
 
     /** Compares the unread bytes with the bounds. Called after each change of them. */
-    void look() {
-        long pending = sending.pendingBytes();
-        if (!isMuch && pending > UNREAD_BYTES_MAX) {
-            isMuch = true;
-            reading.unread(true);
-        } else if (isMuch && pending < UNREAD_BYTES_MAX / 2) {
-            isMuch = false;
-            reading.unread(false);
+    void checkBacklog() {
+        long pending = output.pendingBytes();
+        if (!isBacklogged && pending > MAX_UNREAD_BYTES) {
+            isBacklogged = true;
+            readingGate.setSlowReader(true);
+        } else if (isBacklogged && pending < MAX_UNREAD_BYTES / 2) {
+            isBacklogged = false;
+            readingGate.setSlowReader(false);
         }
     }
 
     /** The socket has got as much as it accepts now. */
-    void flushed() {
-        look();
-        if (!isWaiting && sending.pendingBytes() > 0) {
-            await();
+    void onFlushed() {
+        checkBacklog();
+        if (!isTimerRunning && output.pendingBytes() > 0) {
+            startTimer();
         }
     }
 
-    boolean isMuch() {
-        return isMuch;
+    boolean isBacklogged() {
+        return isBacklogged;
     }
 
-    private void await() {
-        isWaiting = true;
-        takenBefore = sending.takenBytes();
-        timer = executor.schedule(this::judge, TimeUnit.SECONDS.toNanos(SILENT_SECONDS_MAX));
+    private void startTimer() {
+        isTimerRunning = true;
+        acceptedBytesAtTimerStart = output.acceptedBytes();
+        timer = executor.schedule(this::checkProgress, TimeUnit.SECONDS.toNanos(MAX_STALL_SECONDS));
     }
 
-    private void judge() {
-        isWaiting = false;
-        if (sending.pendingBytes() == 0) {
+    private void checkProgress() {
+        isTimerRunning = false;
+        if (output.pendingBytes() == 0) {
             return;
         }
-        if (sending.takenBytes() <= takenBefore) {
-            giveUp.run();
+        if (output.acceptedBytes() <= acceptedBytesAtTimerStart) {
+            onTimeout.run();
         } else {
-            await();
+            startTimer();
         }
     }
 

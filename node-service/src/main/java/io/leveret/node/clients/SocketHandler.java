@@ -33,23 +33,25 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     /** Not a pipeline event, because the pipeline is dismantled when the socket closes. */
     private static final AttributeKey<Runnable> REPLAY = AttributeKey.valueOf(SocketHandler.class, "replay");
 
-    private final Function<SerialExecutor, ClientProtocol.Connection> connections;
+    private final Function<SerialExecutor, ClientProtocol.Connection> connectionFactory;
     private final EventLoops loops;
-    private final FaultHandler faults;
+    private final FaultHandler faultHandler;
 
     private ClientProtocol.@Nullable Connection connection;
 
     @Nullable
-    private ByteBuf rest;
+    private ByteBuf unconsumed;
 
     /** Set while the socket is closed, and the connection still processes what it has read. */
     private @Nullable Cancellable drainTimeout;
 
     SocketHandler(
-            Function<SerialExecutor, ClientProtocol.Connection> connections, EventLoops loops, FaultHandler faults) {
-        this.connections = connections;
+            Function<SerialExecutor, ClientProtocol.Connection> connectionFactory,
+            EventLoops loops,
+            FaultHandler faultHandler) {
+        this.connectionFactory = connectionFactory;
         this.loops = loops;
-        this.faults = faults;
+        this.faultHandler = faultHandler;
     }
 
     @Override
@@ -58,14 +60,14 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
             ctx.close(); // closed already
             return;
         }
-        IsolatingExecutor contained =
-                new IsolatingExecutor(loops.of(ctx.channel()), cause -> broken(ctx.channel(), cause));
-        ctx.channel().attr(REPLAY).set(() -> readRest(ctx));
-        connection = connections.apply(contained);
+        IsolatingExecutor executor = new IsolatingExecutor(
+                loops.executorFor(ctx.channel()), cause -> onUnexpectedError(ctx.channel(), cause));
+        ctx.channel().attr(REPLAY).set(() -> replayUnconsumed(ctx));
+        connection = connectionFactory.apply(executor);
     }
 
     @SuppressWarnings("IllegalCatch") // as the pipeline does for a read
-    private void readRest(ChannelHandlerContext ctx) {
+    private void replayUnconsumed(ChannelHandlerContext ctx) {
         try {
             channelRead(ctx, Unpooled.EMPTY_BUFFER);
         } catch (RuntimeException | Error e) {
@@ -84,23 +86,24 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf in = (ByteBuf) message;
-        ClientProtocol.Connection open = connection;
-        if (open == null) {
+        ClientProtocol.Connection current = connection;
+        if (current == null) {
             in.release();
             return;
         }
         int newBytes = in.readableBytes();
-        ByteBuf before = rest;
-        rest = null;
-        ByteBuf all = before == null ? in : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), before, in);
-        open.received(all, newBytes);
-        if (all.isReadable() && connection != null) {
+        ByteBuf previous = unconsumed;
+        unconsumed = null;
+        ByteBuf cumulation =
+                previous == null ? in : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), previous, in);
+        current.onBytesReceived(cumulation, newBytes);
+        if (cumulation.isReadable() && connection != null) {
             // Frees the bytes before the incomplete frame: the reads of a busy client seldom end where a frame ends.
-            rest = all.discardSomeReadBytes();
+            unconsumed = cumulation.discardSomeReadBytes();
         } else {
-            all.release();
+            cumulation.release();
         }
-        if (drainTimeout != null && open.drainNanos(rest != null) == 0) {
+        if (drainTimeout != null && current.drainTimeoutNanos(unconsumed != null) == 0) {
             drainTimeout.cancel();
             disconnect();
         }
@@ -108,9 +111,9 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        long drainNanos = connection == null ? 0 : connection.drainNanos(rest != null);
+        long drainNanos = connection == null ? 0 : connection.drainTimeoutNanos(unconsumed != null);
         if (connection != null && drainNanos > 0) {
-            drainTimeout = new DrainTimeout(connection.reading(), () -> onDrainTimeout(ctx.channel()), drainNanos);
+            drainTimeout = new DrainTimeout(connection.readingGate(), () -> onDrainTimeout(ctx.channel()), drainNanos);
         } else {
             disconnect();
         }
@@ -119,52 +122,52 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     private void onDrainTimeout(Channel socket) {
         LOG.warn(
                 "connection from {} made no progress after its socket closed; dropping its waiting commands and {} undecoded bytes",
-                Endpoints.client(socket),
-                rest == null ? 0 : rest.readableBytes());
+                Endpoints.clientAddress(socket),
+                unconsumed == null ? 0 : unconsumed.readableBytes());
         disconnect();
     }
 
     private void disconnect() {
-        ClientProtocol.Connection open = connection;
+        ClientProtocol.Connection current = connection;
         connection = null;
-        if (rest != null) {
-            rest.release();
-            rest = null;
+        if (unconsumed != null) {
+            unconsumed.release();
+            unconsumed = null;
         }
-        if (open != null) {
-            open.disconnected();
+        if (current != null) {
+            current.onDisconnected();
         }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (connection != null && ctx.channel().isWritable()) {
-            connection.writable();
+            connection.onWritable();
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException || cause instanceof DecoderException || DirectMemory.isExhausted(cause)) {
-            LOG.info("connection from {} ended: {}", Endpoints.client(ctx.channel()), Causes.describe(cause));
+            LOG.info("connection from {} ended: {}", Endpoints.clientAddress(ctx.channel()), Causes.describe(cause));
             ctx.close();
         } else {
-            broken(ctx.channel(), cause);
+            onUnexpectedError(ctx.channel(), cause);
         }
     }
 
     @SuppressWarnings("IllegalCatch") // the end of a connection that failed must not fail unnoticed
-    private void broken(Channel socket, Throwable cause) {
-        ClientProtocol.Connection open = connection;
-        if (open == null || (cause instanceof VirtualMachineError && !(cause instanceof StackOverflowError))) {
-            faults.fatal("failed to close a client connection", cause);
+    private void onUnexpectedError(Channel socket, Throwable cause) {
+        ClientProtocol.Connection current = connection;
+        if (current == null || (cause instanceof VirtualMachineError && !(cause instanceof StackOverflowError))) {
+            faultHandler.onFatalError("failed to close a client connection", cause);
             return;
         }
-        LOG.error("connection from {} is closed after an unexpected error", Endpoints.client(socket), cause);
+        LOG.error("connection from {} is closed after an unexpected error", Endpoints.clientAddress(socket), cause);
         try {
-            open.broken();
+            current.closeWithInternalError();
         } catch (RuntimeException | Error e) {
-            faults.fatal("failed to close a client connection", e);
+            faultHandler.onFatalError("failed to close a client connection", e);
         }
     }
 }

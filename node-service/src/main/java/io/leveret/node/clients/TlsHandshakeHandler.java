@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(TlsHandshakeHandler.class);
 
-    private boolean isOver;
+    private boolean hasFailed;
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
@@ -25,36 +25,37 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof SslHandshakeCompletionEvent done) {
-            if (done.isSuccess()) {
+        if (event instanceof SslHandshakeCompletionEvent completion) {
+            if (completion.isSuccess()) {
                 ctx.fireChannelActive();
                 ctx.pipeline().remove(this);
             } else {
-                end(ctx, done.cause());
+                onHandshakeFailed(ctx, completion.cause());
             }
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        end(ctx, cause);
+        onHandshakeFailed(ctx, cause);
     }
 
-    private void end(ChannelHandlerContext ctx, Throwable cause) {
-        if (isOver) {
+    private void onHandshakeFailed(ChannelHandlerContext ctx, Throwable cause) {
+        if (hasFailed) {
             return; // the same failure is reported twice
         }
-        isOver = true;
-        Throwable root = cause;
-        while (root.getCause() != null) {
-            root = root.getCause();
+        hasFailed = true;
+        Throwable rootCause = cause;
+        while (rootCause.getCause() != null) {
+            rootCause = rootCause.getCause();
         }
-        LOG.warn("TLS handshake with {} failed: {}", Endpoints.client(ctx.channel()), reason(root));
+        LOG.warn(
+                "TLS handshake with {} failed: {}", Endpoints.clientAddress(ctx.channel()), describeFailure(rootCause));
         ctx.close();
     }
 
     /** The reason on one line, whatever the client has sent. */
-    private static String reason(Throwable cause) {
+    private static String describeFailure(Throwable cause) {
         if (cause instanceof NotSslRecordException) {
             return "the client does not speak TLS";
         } else if (cause instanceof IOException && cause.getMessage() == null) {

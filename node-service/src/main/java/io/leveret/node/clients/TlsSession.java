@@ -39,15 +39,15 @@ public record TlsSession(
      */
     public record Peer(String subject, String commonName, String issuer, String validity) {
         /** The user name in the certificate; empty when it has none. */
-        public String user(TlsConfig.UserNameSource loginFrom) {
-            return loginFrom == TlsConfig.UserNameSource.COMMON_NAME ? commonName : subject;
+        public String user(TlsConfig.UserNameSource userNameSource) {
+            return userNameSource == TlsConfig.UserNameSource.COMMON_NAME ? commonName : subject;
         }
     }
 
     /** The session of a socket after its handshake; null for a socket without TLS. */
     static @Nullable TlsSession of(Channel socket) {
-        SslHandler tls = socket.pipeline().get(SslHandler.class);
-        return tls == null ? null : of(tls.engine().getSession());
+        SslHandler sslHandler = socket.pipeline().get(SslHandler.class);
+        return sslHandler == null ? null : of(sslHandler.engine().getSession());
     }
 
     static TlsSession of(SSLSession session) {
@@ -63,7 +63,7 @@ public record TlsSession(
     private static @Nullable Peer peer(SSLSession session) {
         try {
             Certificate[] chain = session.getPeerCertificates();
-            return chain.length > 0 && chain[0] instanceof X509Certificate first ? peer(first) : null;
+            return chain.length > 0 && chain[0] instanceof X509Certificate leaf ? peer(leaf) : null;
         } catch (SSLPeerUnverifiedException e) {
             return null;
         }
@@ -71,22 +71,22 @@ public record TlsSession(
 
     static Peer peer(X509Certificate certificate) {
         return new Peer(
-                name(certificate.getSubjectX500Principal()),
+                distinguishedName(certificate.getSubjectX500Principal()),
                 commonName(certificate.getSubjectX500Principal()),
-                name(certificate.getIssuerX500Principal()),
+                distinguishedName(certificate.getIssuerX500Principal()),
                 certificate.getNotBefore().toInstant() + " - "
                         + certificate.getNotAfter().toInstant());
     }
 
-    private static String name(X500Principal principal) {
+    private static String distinguishedName(X500Principal principal) {
         return principal.getName(X500Principal.RFC2253);
     }
 
     private static String commonName(Principal principal) {
         List<String> names = new ArrayList<>();
         try {
-            for (Rdn part : new LdapName(((X500Principal) principal).getName(X500Principal.RFC2253)).getRdns()) {
-                if (part.getType().equalsIgnoreCase("CN") && part.getValue() instanceof String text) {
+            for (Rdn rdn : new LdapName(((X500Principal) principal).getName(X500Principal.RFC2253)).getRdns()) {
+                if (rdn.getType().equalsIgnoreCase("CN") && rdn.getValue() instanceof String text) {
                     names.add(text);
                 }
             }

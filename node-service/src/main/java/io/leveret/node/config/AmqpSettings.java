@@ -34,43 +34,43 @@ public record AmqpSettings(
             List.of(PROXY_PROTOCOL, STOMP_PROXY_PROTOCOL, WEB_STOMP_PROXY_PROTOCOL);
     private static final String PROXIES = "LEVERET_TRUSTED_PROXIES";
     private static final Set<String> LOCATORS = Set.of("client-local", "min-masters", "random");
-    private static final int HEARTBEAT_USUAL = 60;
-    private static final int HEARTBEAT_MAX = 65_535;
-    private static final int PORT = 5_672;
+    private static final int DEFAULT_HEARTBEAT_SECONDS = 60;
+    private static final int MAX_HEARTBEAT_SECONDS = 65_535;
+    private static final int DEFAULT_PORT = 5_672;
 
     /** @throws ConfigException when a setting is wrong */
     static AmqpSettings read(EnvironmentSettings settings) {
-        Set<String> mechanisms = new TreeSet<>(settings.words(MECHANISMS, "PLAIN,AMQPLAIN,EXTERNAL"));
+        Set<String> mechanisms = new TreeSet<>(settings.list(MECHANISMS, "PLAIN,AMQPLAIN,EXTERNAL"));
         for (String each : mechanisms) {
             if (!AmqpServerConfig.MECHANISMS.contains(each)) {
                 throw new ConfigException(
                         MECHANISMS + ": " + Values.invalid("mechanism", each, "PLAIN, AMQPLAIN or EXTERNAL"));
             }
         }
-        String locator = settings.text(LOCATOR, "client-local");
+        String locator = settings.string(LOCATOR, "client-local");
         if (!LOCATORS.contains(locator)) {
             throw new ConfigException(
                     LOCATOR + ": " + Values.invalid("locator", locator, "client-local, min-masters or random"));
         }
         return new AmqpSettings(
-                settings.listeners("LEVERET_AMQP_PORT", PORT),
-                settings.seconds("LEVERET_HEARTBEAT", HEARTBEAT_USUAL, 0, HEARTBEAT_MAX),
+                settings.listeners("LEVERET_AMQP_PORT", DEFAULT_PORT),
+                settings.seconds("LEVERET_HEARTBEAT", DEFAULT_HEARTBEAT_SECONDS, 0, MAX_HEARTBEAT_SECONDS),
                 mechanisms,
                 locator,
                 proxies(settings, PROXY_PROTOCOL));
     }
 
-    /** @param flag the variable that turns the PROXY protocol on for some ports */
-    static @Nullable Networks proxies(EnvironmentSettings settings, String flag) {
-        String list = settings.given(PROXIES);
-        if (list != null && PROXY_FLAGS.stream().noneMatch(settings::flag)) {
+    /** @param enablingVariable the variable that turns the PROXY protocol on for some ports */
+    static @Nullable Networks proxies(EnvironmentSettings settings, String enablingVariable) {
+        String trustedProxies = settings.optional(PROXIES);
+        if (trustedProxies != null && PROXY_FLAGS.stream().noneMatch(settings::flag)) {
             throw new ConfigException(PROXIES + " has no effect without " + PROXY_PROTOCOL + "=true (proxy_protocol)");
         }
-        if (!settings.flag(flag)) {
+        if (!settings.flag(enablingVariable)) {
             return null;
         }
         try {
-            return list == null ? Networks.ALL : new Networks(list);
+            return trustedProxies == null ? Networks.ALL : new Networks(trustedProxies);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(PROXIES + ": " + e.getMessage());
         }

@@ -16,31 +16,31 @@ import java.util.Set;
 /** Reads who may log in: the chain of authentication backends, their cache, and the loopback users. */
 final class AuthSettings {
     private static final String CHAIN = "LEVERET_AUTH_BACKENDS";
-    private static final String CACHED = "LEVERET_AUTH_CACHE_BACKEND";
+    private static final String CACHED_BACKEND = "LEVERET_AUTH_CACHE_BACKEND";
     private static final String CACHE = "cache";
 
     private AuthSettings() {}
 
     static ChainSettings read(EnvironmentSettings settings) {
-        ChainLink behindCache = ChainLink.parse(settings.text(CACHED, AuthBackend.INTERNAL));
+        ChainLink cachedLink = ChainLink.parse(settings.string(CACHED_BACKEND, AuthBackend.INTERNAL));
         List<ChainLink> chain = new ArrayList<>();
-        Set<String> cached = new HashSet<>();
+        Set<String> cachedBackends = new HashSet<>();
         Map<String, BackendSettings> backends = new LinkedHashMap<>();
-        for (String each : settings.words(CHAIN, AuthBackend.INTERNAL)) {
-            ChainLink written = ChainLink.parse(each);
+        for (String each : settings.list(CHAIN, AuthBackend.INTERNAL)) {
+            ChainLink configuredLink = ChainLink.parse(each);
             ChainLink link = new ChainLink(
-                    written.authn().equals(CACHE) ? behindCache.authn() : written.authn(),
-                    written.authz().equals(CACHE) ? behindCache.authz() : written.authz());
+                    configuredLink.authn().equals(CACHE) ? cachedLink.authn() : configuredLink.authn(),
+                    configuredLink.authz().equals(CACHE) ? cachedLink.authz() : configuredLink.authz());
             chain.add(link);
-            for (Map.Entry<String, String> role :
-                    List.of(Map.entry(written.authn(), link.authn()), Map.entry(written.authz(), link.authz()))) {
+            for (Map.Entry<String, String> role : List.of(
+                    Map.entry(configuredLink.authn(), link.authn()), Map.entry(configuredLink.authz(), link.authz()))) {
                 boolean isCached = role.getKey().equals(CACHE);
                 if (!role.getValue().equals(AuthBackend.INTERNAL)) {
                     backends.computeIfAbsent(
-                            role.getValue(), name -> backend(name, isCached ? CACHED : CHAIN, settings));
+                            role.getValue(), name -> readBackend(name, isCached ? CACHED_BACKEND : CHAIN, settings));
                 }
                 if (isCached) {
-                    cached.add(role.getValue());
+                    cachedBackends.add(role.getValue());
                 }
             }
         }
@@ -50,14 +50,14 @@ final class AuthSettings {
         return new ChainSettings(
                 List.copyOf(chain),
                 backends,
-                Set.copyOf(cached),
-                cached.isEmpty() ? Duration.ZERO : settings.millis("LEVERET_AUTH_CACHE_TTL_MILLIS", 15_000, 1),
+                Set.copyOf(cachedBackends),
+                cachedBackends.isEmpty() ? Duration.ZERO : settings.millis("LEVERET_AUTH_CACHE_TTL_MILLIS", 15_000, 1),
                 settings.flag("LEVERET_AUTH_CACHE_REFUSALS"),
                 settings.seconds("LEVERET_AUTH_EXPIRY_GRACE_SECONDS", 30, 0, 3_600),
                 loopbackUsers(settings));
     }
 
-    private static BackendSettings backend(String name, String variable, EnvironmentSettings settings) {
+    private static BackendSettings readBackend(String name, String variable, EnvironmentSettings settings) {
         return switch (name) {
             case AuthBackend.LDAP -> LdapVariables.read(settings);
             case AuthBackend.HTTP -> HttpBackendVariables.read(settings);
@@ -73,7 +73,7 @@ final class AuthSettings {
      * anywhere.
      */
     private static Set<String> loopbackUsers(EnvironmentSettings settings) {
-        String list = settings.text("LEVERET_LOOPBACK_USERS", "guest");
+        String list = settings.string("LEVERET_LOOPBACK_USERS", "guest");
         Set<String> users = new HashSet<>();
         if (!list.equals("none")) {
             for (String each : list.split(",")) {

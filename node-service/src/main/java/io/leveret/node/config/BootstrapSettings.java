@@ -34,7 +34,7 @@ public record BootstrapSettings(
         List<String> tags,
         List<String> permissions,
         List<VhostName> vhosts,
-        VhostInitializer newVhosts,
+        VhostInitializer vhostInitializer,
         @Nullable Path definitions) {
     private static final int SALT_BYTES = 4;
     private static final int CLUSTER_ID_BYTES = 16;
@@ -44,10 +44,10 @@ public record BootstrapSettings(
     /** @throws ConfigException when a setting is wrong */
     static BootstrapSettings read(EnvironmentSettings settings, String nodeName) {
         List<VhostName> vhosts = new ArrayList<>();
-        vhosts.add(new VhostName(settings.text("LEVERET_DEFAULT_VHOST", "/")));
-        settings.words("LEVERET_FURTHER_VHOSTS", "").forEach(each -> vhosts.add(new VhostName(each)));
-        String definitions = settings.given("LEVERET_LOAD_DEFINITIONS");
-        String user = settings.text("LEVERET_DEFAULT_USER", "guest");
+        vhosts.add(new VhostName(settings.string("LEVERET_DEFAULT_VHOST", "/")));
+        settings.list("LEVERET_FURTHER_VHOSTS", "").forEach(each -> vhosts.add(new VhostName(each)));
+        String definitions = settings.optional("LEVERET_LOAD_DEFINITIONS");
+        String user = settings.string("LEVERET_DEFAULT_USER", "guest");
         // A password may begin or end with a space.
         String password = settings.environment().getOrDefault(PASSWORD, "");
         if (password.isEmpty() && !user.equals("guest")) {
@@ -55,21 +55,21 @@ public record BootstrapSettings(
                     + " needs a password. Set default_pass in rabbitmq.conf, RABBITMQ_DEFAULT_PASS or " + PASSWORD);
         }
         return new BootstrapSettings(
-                settings.text("LEVERET_CLUSTER_NAME", nodeName),
+                settings.string("LEVERET_CLUSTER_NAME", nodeName),
                 user,
                 password.isEmpty() ? "guest" : password,
-                settings.words("LEVERET_DEFAULT_USER_TAGS", "administrator"),
+                settings.list("LEVERET_DEFAULT_USER_TAGS", "administrator"),
                 List.of(
-                        pattern(settings, "LEVERET_DEFAULT_PERMISSION_CONFIGURE"),
-                        pattern(settings, "LEVERET_DEFAULT_PERMISSION_WRITE"),
-                        pattern(settings, "LEVERET_DEFAULT_PERMISSION_READ")),
+                        readPattern(settings, "LEVERET_DEFAULT_PERMISSION_CONFIGURE"),
+                        readPattern(settings, "LEVERET_DEFAULT_PERMISSION_WRITE"),
+                        readPattern(settings, "LEVERET_DEFAULT_PERMISSION_READ")),
                 List.copyOf(vhosts),
-                newVhosts(settings),
+                readVhostInitializer(settings),
                 definitions == null ? null : Path.of(definitions).toAbsolutePath());
     }
 
-    private static VhostInitializer newVhosts(EnvironmentSettings settings) {
-        String type = settings.text(QUEUE_TYPE, "classic");
+    private static VhostInitializer readVhostInitializer(EnvironmentSettings settings) {
+        String type = settings.string(QUEUE_TYPE, "classic");
         if (!type.equals("classic") && !type.equals("quorum")) {
             throw new ConfigException(QUEUE_TYPE + ": " + Values.invalid("queue type", type, "classic or quorum"));
         }
@@ -82,11 +82,11 @@ public record BootstrapSettings(
         }
     }
 
-    private static String pattern(EnvironmentSettings settings, String name) {
-        String pattern = settings.text(name, ".*");
-        PolicyValidation.checkPattern(pattern).ifPresent(fault -> {
+    private static String readPattern(EnvironmentSettings settings, String name) {
+        String pattern = settings.string(name, ".*");
+        PolicyValidation.checkPattern(pattern).ifPresent(error -> {
             throw new ConfigException(
-                    name + ": '" + pattern + "' is not a regular expression: " + fault.replaceAll("\\s+", " "));
+                    name + ": '" + pattern + "' is not a regular expression: " + error.replaceAll("\\s+", " "));
         });
         return pattern;
     }
@@ -94,35 +94,38 @@ public record BootstrapSettings(
     /**
      * The command that forms the cluster, if this is its first start.
      *
-     * @param loaded its users take the place of the default one. If it has vhosts, only those default ones are made that
+     * @param startupDefinitions its users take the place of the default one. If it has vhosts, only those default ones are made that
      *     are among them
      */
-    public ClusterCommand.Form form(@Nullable StartupDefinitions loaded, Randomness randomness) {
-        Set<String> named = loaded == null ? Set.of() : loaded.vhosts();
-        List<VhostName> made = vhosts.stream()
-                .filter(each -> named.isEmpty() || named.contains(each.value()))
+    public ClusterCommand.Form formCommand(@Nullable StartupDefinitions startupDefinitions, Randomness randomness) {
+        Set<String> definedVhosts = startupDefinitions == null ? Set.of() : startupDefinitions.vhostNames();
+        List<VhostName> vhostsToCreate = vhosts.stream()
+                .filter(vhost -> definedVhosts.isEmpty() || definedVhosts.contains(vhost.value()))
                 .toList();
         byte[] salt = new byte[SALT_BYTES];
         randomness.fill(salt);
         byte[] clusterId = new byte[CLUSTER_ID_BYTES];
         randomness.fill(clusterId);
-        BootstrapUser first = new BootstrapUser(
+        BootstrapUser defaultUser = new BootstrapUser(
                 new UserDefinition(new UserName(user), PasswordHash.of(password, salt), PasswordHash.SHA_256, tags),
                 permissions.get(0),
                 permissions.get(1),
                 permissions.get(2));
-        List<DefinitionChange> changes = new ArrayList<>(BootstrapDefinitions.form(
-                        clusterName, clusterId, made, loaded != null && loaded.hasUsers() ? null : first)
+        List<DefinitionChange> changes = new ArrayList<>(BootstrapDefinitions.formCommand(
+                        clusterName,
+                        clusterId,
+                        vhostsToCreate,
+                        startupDefinitions != null && startupDefinitions.hasUsers() ? null : defaultUser)
                 .changes());
-        for (VhostName each : made) {
-            changes.addAll(newVhosts.changes(each, name -> creates(changes, name), randomness));
+        for (VhostName vhost : vhostsToCreate) {
+            changes.addAll(vhostInitializer.initialChanges(vhost, name -> createsUser(changes, name), randomness));
         }
         return new ClusterCommand.Form(changes);
     }
 
-    private static boolean creates(List<DefinitionChange> changes, UserName name) {
+    private static boolean createsUser(List<DefinitionChange> changes, UserName name) {
         return changes.stream()
-                .anyMatch(each -> each instanceof DefinitionChange.PutUser put
+                .anyMatch(change -> change instanceof DefinitionChange.PutUser put
                         && put.user().name().equals(name));
     }
 

@@ -18,30 +18,33 @@ public record ClientListener(
         @Nullable TlsFiles files) {
 
     public static List<ClientListener> allOf(NodeConfig config) {
-        List<ClientListener> all = new ArrayList<>();
+        List<ClientListener> listeners = new ArrayList<>();
         TlsSettings tls = config.tls();
-        add(all, "amqp", config.amqp().listeners(), null);
+        add(listeners, "amqp", config.amqp().listeners(), null);
         if (tls != null) {
-            add(all, "amqp/ssl", tls.listeners(), tls.files());
+            add(listeners, "amqp/ssl", tls.listeners(), tls.files());
         }
         StompSettings.Plain stomp = config.stomp().plain();
         if (stomp != null) {
-            add(all, "stomp", stomp.listeners(), null);
-            add(all, "stomp/ssl", stomp.tlsListeners(), tls == null ? null : tls.files());
+            add(listeners, "stomp", stomp.listeners(), null);
+            add(listeners, "stomp/ssl", stomp.tlsListeners(), tls == null ? null : tls.files());
         }
         StompSettings.Web web = config.stomp().web();
         if (web != null) {
-            add(all, "http/web-stomp", web.listeners(), null);
-            TlsSettings own = web.tls();
-            if (own != null) {
-                add(all, "https/web-stomp", own.listeners(), own.files());
+            add(listeners, "http/web-stomp", web.listeners(), null);
+            TlsSettings webTls = web.tls();
+            if (webTls != null) {
+                add(listeners, "https/web-stomp", webTls.listeners(), webTls.files());
             }
         }
-        return all;
+        return listeners;
     }
 
     private static void add(
-            List<ClientListener> all, String protocol, List<InetSocketAddress> addresses, @Nullable TlsFiles files) {
-        addresses.forEach(each -> all.add(new ClientListener(protocol, each, files)));
+            List<ClientListener> listeners,
+            String protocol,
+            List<InetSocketAddress> addresses,
+            @Nullable TlsFiles files) {
+        addresses.forEach(address -> listeners.add(new ClientListener(protocol, address, files)));
     }
 }

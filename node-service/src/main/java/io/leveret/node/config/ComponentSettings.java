@@ -56,14 +56,15 @@ public record ComponentSettings(
      *
      * @throws IOException when its roster is damaged
      */
-    public static ComponentSettings of(NodeConfig config, Path data, String version, @Nullable TlsMaterial tls)
+    public static ComponentSettings of(NodeConfig config, Path dataDirectory, String version, @Nullable TlsMaterial tls)
             throws IOException {
         // Whatever opens the data comes here first.
-        new FeatureFile(data).check();
-        Roster roster = MemberFiles.in(data).roster().orElse(new Roster(Roster.NO_ID, config.members()));
-        if (!roster.has(config.nodeName())) {
+        new FeatureFile(dataDirectory).checkSupported();
+        Roster roster =
+                MemberFiles.forDataDirectory(dataDirectory).roster().orElse(new Roster(Roster.NO_ID, config.members()));
+        if (!roster.contains(config.nodeName())) {
             throw new IOException(
-                    "the data in " + data + " does not belong to " + config.nodeName() + ", but to one of "
+                    "the data in " + dataDirectory + " does not belong to " + config.nodeName() + ", but to one of "
                             + roster.names()
                             + ". Give the node its former name, or an empty data directory");
         }
@@ -71,15 +72,15 @@ public record ComponentSettings(
     }
 
     /** What checks and converts the data folder of a node without a standby. */
-    public static DataUpgrade upgrade(NodeConfig config) {
+    public static DataUpgrade dataUpgrade(NodeConfig config) {
         return new DataUpgrade(
-                config.data(),
+                config.dataDirectory(),
                 config.members(),
-                (roster, data) -> new ComponentSettings(config, roster, "", null).metadata(data));
+                (roster, dataDirectory) -> new ComponentSettings(config, roster, "", null).metadata(dataDirectory));
     }
 
-    /** @param handshakes runs TLS handshakes */
-    public AmqpServerConfig amqp(NodeIdentity identity, WorkerPool handshakes) {
+    /** @param handshakePool runs TLS handshakes */
+    public AmqpServerConfig amqp(NodeIdentity identity, WorkerPool handshakePool) {
         TlsSettings settings = config.tls();
         return new AmqpServerConfig(
                 config.amqp().listeners(),
@@ -91,19 +92,21 @@ public record ComponentSettings(
                 config.amqp().mechanisms(),
                 config.consumerTimeout().toMillis(),
                 config.limits().server(),
-                settings == null || tls == null ? null : settings.on(settings.listeners(), tls, handshakes),
+                settings == null || tls == null
+                        ? null
+                        : settings.listenerConfig(settings.listeners(), tls, handshakePool),
                 config.amqp().proxies());
     }
 
     /**
      * STOMP and Web STOMP, as far as they are enabled.
      *
-     * @param handshakes runs TLS handshakes
-     * @param load watches the certificate of Web STOMP
+     * @param handshakePool runs TLS handshakes
+     * @param tlsLoader watches the certificate of Web STOMP
      */
-    public List<ClientProtocol> stomp(WorkerPool handshakes, Function<TlsFiles, TlsMaterial> load) {
+    public List<ClientProtocol> stomp(WorkerPool handshakePool, Function<TlsFiles, TlsMaterial> tlsLoader) {
         StompSettings settings = config.stomp();
-        StompConfig common = new StompConfig(
+        StompConfig commonConfig = new StompConfig(
                 settings.isServerHidden() ? null : "Leveret/" + version,
                 settings.defaultLogin(),
                 settings.defaultVhost(),
@@ -114,57 +117,61 @@ public record ComponentSettings(
         List<ClientProtocol> protocols = new ArrayList<>();
         StompSettings.Plain plain = settings.plain();
         if (plain != null) {
-            TlsSettings ofNode = config.tls();
+            TlsSettings nodeTls = config.tls();
             protocols.add(new StompProtocol(
-                    common,
+                    commonConfig,
                     plain.listeners(),
-                    ofNode == null || tls == null ? null : ofNode.on(plain.tlsListeners(), tls, handshakes),
+                    nodeTls == null || tls == null
+                            ? null
+                            : nodeTls.listenerConfig(plain.tlsListeners(), tls, handshakePool),
                     plain.proxies(),
-                    plain.frameBytesMax(),
+                    plain.maxFrameBytes(),
                     plain.isImplicitConnect(),
                     plain.isCertificateLogin()));
         }
         StompSettings.Web web = settings.web();
         if (web != null) {
-            TlsSettings own = web.tls();
+            TlsSettings webTls = web.tls();
             protocols.add(new WebStompProtocol(
-                    common,
+                    commonConfig,
                     web.listeners(),
-                    own == null ? null : own.on(own.listeners(), load.apply(own.files()), handshakes),
+                    webTls == null
+                            ? null
+                            : webTls.listenerConfig(webTls.listeners(), tlsLoader.apply(webTls.files()), handshakePool),
                     web.proxies(),
                     web.sockets()));
         }
         return protocols;
     }
 
-    /** @param data the data folder, which is not the configured one when a node has a standby */
-    public MetadataSettings metadata(Path data) {
-        MetadataSettings usual = MetadataSettings.of(
+    /** @param dataDirectory the data folder, which is not the configured one when a node has a standby */
+    public MetadataSettings metadata(Path dataDirectory) {
+        MetadataSettings defaults = MetadataSettings.of(
                 config.nodeName(),
                 roster.members().stream()
-                        .map(each -> new MetadataSettings.Voter(each.name(), each.host(), each.raftPort()))
+                        .map(address -> new MetadataSettings.Voter(address.name(), address.host(), address.raftPort()))
                         .toList(),
                 config.clusterInterface(),
-                MetadataDirectory.in(data),
+                MetadataDirectory.resolve(dataDirectory),
                 clusterName("cluster"),
                 config.pauseAfter());
         return new MetadataSettings(
-                usual.node(),
-                usual.voters(),
-                usual.listenAddress(),
-                usual.folder(),
-                usual.clusterName(),
+                defaults.node(),
+                defaults.voters(),
+                defaults.listenAddress(),
+                defaults.folder(),
+                defaults.clusterName(),
                 config.electionTimeout(),
-                usual.pauseAfter(),
-                usual.proposalDeadline(),
-                usual.snapshotEntries(),
-                isForCluster() ? tls : null);
+                defaults.pauseAfter(),
+                defaults.proposalTimeout(),
+                defaults.snapshotEntries(),
+                isClusterTlsEnabled() ? tls : null);
     }
 
     /** Lets the data open under a new secret, if the operator says that it has changed. The caller holds its lock. */
-    public void adoptSecret(Path data) throws IOException {
+    public void adoptSecret(Path dataDirectory) throws IOException {
         if (config.isSecretChanged()) {
-            SecretRotation.adopt(metadata(data));
+            SecretRotation.rotate(metadata(dataDirectory));
         }
     }
 
@@ -173,12 +180,12 @@ public record ComponentSettings(
      * reveal the secret. Raft's name is its password, so Hazelcast has another one.
      */
     private String clusterName(String purpose) {
-        byte[] named = ("leveret " + purpose + " " + clusterSecret()).getBytes(StandardCharsets.UTF_8);
+        byte[] input = ("leveret " + purpose + " " + clusterSecret()).getBytes(StandardCharsets.UTF_8);
         try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(named);
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(input);
             return "leveret-" + HexFormat.of().formatHex(digest, 0, CLUSTER_NAME_BYTES);
-        } catch (NoSuchAlgorithmException every) {
-            throw new IllegalStateException("every Java platform has SHA-256", every);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 
@@ -187,23 +194,23 @@ public record ComponentSettings(
         return config.secret() + roster.clusterId();
     }
 
-    private boolean isForCluster() {
-        return config.tls() != null && config.tls().isForCluster();
+    private boolean isClusterTlsEnabled() {
+        return config.tls() != null && config.tls().isClusterTls();
     }
 
-    /** @param handshakes runs TLS handshakes */
-    public PeerConfig peers(NodeIdentity identity, WorkerPool handshakes) {
+    /** @param handshakePool runs TLS handshakes */
+    public PeerConfig peers(NodeIdentity identity, WorkerPool handshakePool) {
         return new PeerConfig(
                 config.nodeName(),
                 identity.boot(),
                 new InetSocketAddress(config.clusterInterface(), config.self().linkPort()),
                 clusterSecret().getBytes(StandardCharsets.UTF_8),
                 config.netTickTime().toMillis(),
-                tls == null || !isForCluster() ? null : new PeerTls(tls::context, handshakes));
+                tls == null || !isClusterTlsEnabled() ? null : new PeerTls(tls::context, handshakePool));
     }
 
-    public DefaultReplicaSelector placement(Randomness chance) {
-        return new DefaultReplicaSelector(chance, config.amqp().queueMasterLocator());
+    public DefaultReplicaSelector placement(Randomness randomness) {
+        return new DefaultReplicaSelector(randomness, config.amqp().queueMasterLocator());
     }
 
     public MembershipSettings membership(NodeIdentity identity) {
@@ -223,19 +230,19 @@ public record ComponentSettings(
                 config.clusterInterface(),
                 self.hazelcastPort(),
                 roster.members().stream()
-                        .map(each -> each.host() + ":" + each.hazelcastPort())
+                        .map(address -> address.host() + ":" + address.hazelcastPort())
                         .toList(),
                 clusterName("members"));
     }
 
     public ReplicationSettings replication() {
-        ReplicationSettings usual = ReplicationSettings.standard();
+        ReplicationSettings defaults = ReplicationSettings.defaults();
         return new ReplicationSettings(
                 config.mirrorDeadline().toNanos(),
                 config.failover().mirrorLag().toNanos(),
-                usual.bodyBytesMax(),
-                usual.tickNanos(),
-                usual.faultPauseNanos(),
+                defaults.maxBodyBytes(),
+                defaults.tickNanos(),
+                defaults.failureBackoffNanos(),
                 config.autoDeleteGrace().toNanos(),
                 config.publishDeadline().toNanos());
     }

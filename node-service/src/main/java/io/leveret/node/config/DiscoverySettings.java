@@ -8,23 +8,24 @@ import org.jspecify.annotations.Nullable;
  * Where a new node looks for a cluster, beside its list of members.
  *
  * @param dnsName resolves to the addresses of all nodes; null: there is no such name
- * @param foundersMin the number of nodes that a new cluster needs
+ * @param minFounders the number of nodes that a new cluster needs
  * @param contacts the control addresses of nodes whose cluster this one joins, as host:port; empty: it may found one
  */
-public record DiscoverySettings(@Nullable String dnsName, int foundersMin, List<String> contacts) {
+public record DiscoverySettings(@Nullable String dnsName, int minFounders, List<String> contacts) {
     private static final String DNS = "LEVERET_DISCOVERY_DNS";
-    private static final String EXPECTED = "LEVERET_EXPECTED_NODES";
+    private static final String EXPECTED_NODES = "LEVERET_EXPECTED_NODES";
     private static final String JOIN = "LEVERET_JOIN";
 
     /** @throws ConfigException when a setting is wrong */
     static DiscoverySettings read(EnvironmentSettings settings) {
-        String dnsName = settings.given(DNS);
-        String expected = settings.text(EXPECTED, dnsName == null ? "1" : "");
+        String dnsName = settings.optional(DNS);
+        String expected = settings.string(EXPECTED_NODES, dnsName == null ? "1" : "");
         if (!expected.matches("[1-9][0-9]?")) {
-            throw new ConfigException(EXPECTED + ": set the number of nodes that form the cluster (1 to 99). With "
-                    + DNS + " alone, nodes that cannot see each other yet would form separate clusters");
+            throw new ConfigException(
+                    EXPECTED_NODES + ": set the number of nodes that form the cluster (1 to 99). With " + DNS
+                            + " alone, nodes that cannot see each other yet would form separate clusters");
         }
-        List<String> contacts = settings.words(JOIN, "").stream()
+        List<String> contacts = settings.list(JOIN, "").stream()
                 .map(each -> each.matches(".*:[0-9]+") ? each : each + ":" + MemberAddress.CONTROL_PORT)
                 .toList();
         if (!contacts.isEmpty() && dnsName != null) {
@@ -34,7 +35,7 @@ public record DiscoverySettings(@Nullable String dnsName, int foundersMin, List<
     }
 
     /** Whether these settings speak of other nodes. */
-    public boolean namesOthers() {
-        return dnsName != null || !contacts.isEmpty() || foundersMin > 1;
+    public boolean impliesOtherNodes() {
+        return dnsName != null || !contacts.isEmpty() || minFounders > 1;
     }
 }

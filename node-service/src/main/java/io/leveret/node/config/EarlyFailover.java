@@ -12,21 +12,22 @@ import java.util.concurrent.TimeUnit;
  */
 public record EarlyFailover(Duration mirrorLag, Duration leaderSilence) {
 
-    private static final int LAG_MILLIS_MIN = 60;
+    private static final int MIN_LAG_MILLIS = 60;
     /** Raft's heartbeats are half a second apart. */
-    private static final int SILENCE_MILLIS_MIN = 1_000;
+    private static final int MIN_SILENCE_MILLIS = 1_000;
 
     /** An operator who has set the longer timer expects the cluster to wait for it, so the shorter one is then off by default. */
     static EarlyFailover read(EnvironmentSettings settings, Duration electionTimeout) {
-        long lag = TimeUnit.NANOSECONDS.toMillis(ReplicationSettings.standard().mirrorLagNanos());
+        long defaultLagMillis =
+                TimeUnit.NANOSECONDS.toMillis(ReplicationSettings.defaults().mirrorLagNanos());
         return new EarlyFailover(
                 settings.millis(
                         "LEVERET_MIRROR_LAG_MILLIS",
-                        settings.given("LEVERET_MIRROR_DEADLINE_SECONDS") == null ? lag : 0,
-                        LAG_MILLIS_MIN),
+                        settings.optional("LEVERET_MIRROR_DEADLINE_SECONDS") == null ? defaultLagMillis : 0,
+                        MIN_LAG_MILLIS),
                 settings.millis(
                         "LEVERET_LEADER_SILENCE_MILLIS",
-                        settings.given("LEVERET_NET_TICKTIME") == null ? 2 * electionTimeout.toMillis() : 0,
-                        SILENCE_MILLIS_MIN));
+                        settings.optional("LEVERET_NET_TICKTIME") == null ? 2 * electionTimeout.toMillis() : 0,
+                        MIN_SILENCE_MILLIS));
     }
 }

@@ -25,36 +25,36 @@ import org.jspecify.annotations.Nullable;
  */
 public record EnvironmentSettings(Map<String, String> environment) {
 
-    private static final int SECONDS_MAX = 3_600;
+    private static final int MAX_SECONDS = 3_600;
 
-    private static final int SECRET_LENGTH_MIN = 16;
+    private static final int MIN_SECRET_LENGTH = 16;
 
     @Nullable
-    String given(String name) {
+    String optional(String name) {
         String value = environment.get(name);
         return value == null || value.isBlank() ? null : value.strip();
     }
 
-    String text(String name, String fallback) {
-        String value = given(name);
+    String string(String name, String fallback) {
+        String value = optional(name);
         return value == null ? fallback : value;
     }
 
     /** An address of this machine. The variable holds the address or a host name. */
-    String ownAddress(String name, String fallback) {
-        return own(name, text(name, fallback));
+    String localAddress(String name, String fallback) {
+        return resolveLocalAddress(name, string(name, fallback));
     }
 
-    /** As {@link #ownAddress}, but the name may have several addresses here. */
-    String firstOwnAddress(String name, String fallback) {
+    /** As {@link #localAddress}, but the name may have several addresses here. */
+    String firstLocalAddress(String name, String fallback) {
         try {
-            return LocalAddresses.ofThisMachine().findFirst(text(name, fallback));
+            return LocalAddresses.ofThisMachine().findFirst(string(name, fallback));
         } catch (UnknownHostException e) {
             throw new ConfigException(name + ": " + e.getMessage());
         }
     }
 
-    private static String own(String name, String host) {
+    private static String resolveLocalAddress(String name, String host) {
         try {
             return LocalAddresses.ofThisMachine().find(host);
         } catch (UnknownHostException e) {
@@ -63,8 +63,8 @@ public record EnvironmentSettings(Map<String, String> environment) {
     }
 
     /** The words of a list with commas or spaces between them; {@code none} is a list without any. */
-    List<String> words(String name, String fallback) {
-        String value = text(name, fallback);
+    List<String> list(String name, String fallback) {
+        String value = string(name, fallback);
         return value.equals("none")
                 ? List.of()
                 : Stream.of(value.split("[,\\s]+"))
@@ -78,25 +78,28 @@ public record EnvironmentSettings(Map<String, String> environment) {
      */
     List<InetSocketAddress> listeners(String name, int fallback) {
         List<InetSocketAddress> listeners = new ArrayList<>();
-        for (String each : words(name, String.valueOf(fallback))) {
+        for (String each : list(name, String.valueOf(fallback))) {
             int colon = each.lastIndexOf(':');
             int port = port(name, each.substring(colon + 1));
-            String address = colon < 0 ? ownAddress("LEVERET_BIND", "0.0.0.0") : own(name, each.substring(0, colon));
+            String address = colon < 0
+                    ? localAddress("LEVERET_BIND", "0.0.0.0")
+                    : resolveLocalAddress(name, each.substring(0, colon));
             listeners.add(new InetSocketAddress(address, port));
         }
         // In Java a listener on all addresses takes its port for IPv4 and IPv6, so a second one could not have it.
-        Map<Integer, InetSocketAddress> onAll = new HashMap<>();
+        Map<Integer, InetSocketAddress> wildcardByPort = new HashMap<>();
         listeners.stream()
-                .filter(each -> !each.isUnresolved() && each.getAddress().isAnyLocalAddress())
-                .forEach(each -> onAll.putIfAbsent(each.getPort(), each));
+                .filter(address ->
+                        !address.isUnresolved() && address.getAddress().isAnyLocalAddress())
+                .forEach(address -> wildcardByPort.putIfAbsent(address.getPort(), address));
         return listeners.stream()
-                .map(each -> onAll.getOrDefault(each.getPort(), each))
+                .map(address -> wildcardByPort.getOrDefault(address.getPort(), address))
                 .distinct()
                 .toList();
     }
 
     boolean flag(String name) {
-        String value = text(name, "false");
+        String value = string(name, "false");
         if (!value.equals("true") && !value.equals("false")) {
             throw new ConfigException(name + ": " + Values.invalid("value", value, "true or false"));
         }
@@ -104,35 +107,35 @@ public record EnvironmentSettings(Map<String, String> environment) {
     }
 
     Duration seconds(String name, int fallback) {
-        return seconds(name, fallback, 1, SECONDS_MAX);
+        return seconds(name, fallback, 1, MAX_SECONDS);
     }
 
-    Duration seconds(String name, int fallback, int least, int most) {
-        String text = text(name, String.valueOf(fallback));
-        return Duration.ofSeconds(parsed(name, () -> Values.number("number of seconds", text, least, most)));
+    Duration seconds(String name, int fallback, int min, int max) {
+        String text = string(name, String.valueOf(fallback));
+        return Duration.ofSeconds(parseSetting(name, () -> Values.number("number of seconds", text, min, max)));
     }
 
     /** Zero turns a timer off. A small number was probably meant as seconds, and is refused. */
-    Duration millis(String name, long fallback, int least) {
-        String text = given(name);
+    Duration millis(String name, long fallback, int min) {
+        String text = optional(name);
         if (text == null || text.equals("0")) {
             return Duration.ofMillis(text == null ? fallback : 0);
         }
         return Duration.ofMillis(
-                parsed(name, () -> Values.number("number of milliseconds", text, least, 1000 * SECONDS_MAX)));
+                parseSetting(name, () -> Values.number("number of milliseconds", text, min, 1000 * MAX_SECONDS)));
     }
 
     String secret() {
-        String file = given("LEVERET_SECRET_FILE");
-        String secret = file == null ? given("LEVERET_SECRET") : read(file);
-        if (secret == null || secret.length() < SECRET_LENGTH_MIN) {
-            throw new ConfigException("the cluster's secret must have at least " + SECRET_LENGTH_MIN
+        String file = optional("LEVERET_SECRET_FILE");
+        String secret = file == null ? optional("LEVERET_SECRET") : readSecretFile(file);
+        if (secret == null || secret.length() < MIN_SECRET_LENGTH) {
+            throw new ConfigException("the cluster's secret must have at least " + MIN_SECRET_LENGTH
                     + " characters: set LEVERET_SECRET_FILE or LEVERET_SECRET");
         }
         return secret;
     }
 
-    private static String read(String file) {
+    private static String readSecretFile(String file) {
         try {
             return Files.readString(Path.of(file)).strip();
         } catch (IOException e) {
@@ -142,7 +145,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
 
     /** The static shovels. */
     List<ShovelDefinition> shovels() {
-        String value = text("LEVERET_SHOVELS", "{}");
+        String value = string("LEVERET_SHOVELS", "{}");
         try {
             return value.startsWith("{")
                     ? ShovelFile.read("the configuration", value)
@@ -152,16 +155,16 @@ public record EnvironmentSettings(Map<String, String> environment) {
         }
     }
 
-    /** @param where names the setting in the exception */
-    static int port(String where, String text) {
-        return parsed(where, () -> Values.port(text));
+    /** @param settingName names the setting in the exception */
+    static int port(String settingName, String text) {
+        return parseSetting(settingName, () -> Values.port(text));
     }
 
-    private static int parsed(String where, IntSupplier parser) {
+    private static int parseSetting(String settingName, IntSupplier parser) {
         try {
             return parser.getAsInt();
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(where + ": " + e.getMessage());
+            throw new ConfigException(settingName + ": " + e.getMessage());
         }
     }
 }

@@ -15,7 +15,7 @@ final class HttpBackendVariables {
     private static final String METHOD = "LEVERET_AUTH_HTTP_METHOD";
 
     /** The variables of the options of {@link ClientTls}. */
-    private static final Map<String, String> TLS = Map.of(
+    private static final Map<String, String> TLS_VARIABLES = Map.of(
             "verify", "LEVERET_AUTH_HTTP_TLS_VERIFY",
             "cacertfile", "LEVERET_AUTH_HTTP_CA",
             "certfile", "LEVERET_AUTH_HTTP_TLS_CERTIFICATE",
@@ -27,11 +27,11 @@ final class HttpBackendVariables {
     private HttpBackendVariables() {}
 
     static BackendSettings read(EnvironmentSettings settings) {
-        String method = settings.text(METHOD, "get");
+        String method = settings.string(METHOD, "get");
         if (!method.equals("get") && !method.equals("post")) {
             throw new ConfigException(METHOD + ": " + Values.invalid("method", method, "get or post"));
         }
-        HttpSettings service = new HttpSettings(
+        HttpSettings httpSettings = new HttpSettings(
                 method.equals("post"),
                 address(settings, "LEVERET_AUTH_HTTP_USER_URL", "user"),
                 address(settings, "LEVERET_AUTH_HTTP_VHOST_URL", "vhost"),
@@ -41,12 +41,12 @@ final class HttpBackendVariables {
                 timeout(settings, "LEVERET_AUTH_HTTP_REQUEST_TIMEOUT_MILLIS", 5_000),
                 tls(settings),
                 TlsSettings.versions(settings, "LEVERET_AUTH_HTTP_TLS_VERSIONS"));
-        return clock -> new HttpBackend(service, clock);
+        return clock -> new HttpBackend(httpSettings, clock);
     }
 
-    private static WebAddress address(EnvironmentSettings settings, String variable, String request) {
+    private static WebAddress address(EnvironmentSettings settings, String variable, String endpoint) {
         try {
-            return WebAddress.parse(settings.text(variable, "http://localhost:8000/auth/" + request));
+            return WebAddress.parse(settings.string(variable, "http://localhost:8000/auth/" + endpoint));
         } catch (IllegalArgumentException e) {
             throw new ConfigException(variable + ": " + e.getMessage());
         }
@@ -62,7 +62,8 @@ final class HttpBackendVariables {
 
     private static ClientTls tls(EnvironmentSettings settings) {
         Map<String, String> options = new HashMap<>();
-        TLS.forEach((option, variable) -> options.compute(option, (key, absent) -> settings.given(variable)));
-        return WebTls.checked("auth_http.ssl_options", options);
+        TLS_VARIABLES.forEach(
+                (option, variable) -> options.compute(option, (key, previous) -> settings.optional(variable)));
+        return WebTls.loadAndValidate("auth_http.ssl_options", options);
     }
 }

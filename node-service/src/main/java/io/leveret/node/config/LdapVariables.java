@@ -26,12 +26,12 @@ final class LdapVariables {
     private static final String IDLE_TIMEOUT = "LEVERET_LDAP_IDLE_TIMEOUT_MILLIS";
     private static final String LOOKUP_ATTRIBUTE = "LEVERET_LDAP_DN_LOOKUP_ATTRIBUTE";
     private static final String LOOKUP_BASE = "LEVERET_LDAP_DN_LOOKUP_BASE";
-    private static final String EVERYBODY = "{constant, true}";
-    private static final int SERVERS_MAX = 16;
-    private static final int POOL_SIZE_MAX = 1_024;
+    private static final String ALLOW_ALL_QUERY = "{constant, true}";
+    private static final int MAX_SERVERS = 16;
+    private static final int MAX_POOL_SIZE = 1_024;
 
     /** The variables for the options of {@link ClientTls}. */
-    private static final Map<String, String> TLS_OPTIONS = Map.of(
+    private static final Map<String, String> TLS_VARIABLES = Map.of(
             "verify", "LEVERET_LDAP_TLS_VERIFY",
             "cacertfile", "LEVERET_LDAP_TLS_CA",
             "certfile", "LEVERET_LDAP_TLS_CERTIFICATE",
@@ -48,14 +48,14 @@ final class LdapVariables {
 
     static LdapSettings read(EnvironmentSettings settings) {
         LdapVariables variables = new LdapVariables(settings);
-        return new LdapSettings(variables.servers(), variables.logins(), variables.queries());
+        return new LdapSettings(variables.serverSettings(), variables.loginSettings(), variables.queries());
     }
 
-    private ServerSettings servers() {
-        List<String> hosts = settings.words(SERVERS, "none");
-        if (hosts.isEmpty() || hosts.size() > SERVERS_MAX) {
+    private ServerSettings serverSettings() {
+        List<String> hosts = settings.list(SERVERS, "none");
+        if (hosts.isEmpty() || hosts.size() > MAX_SERVERS) {
             throw new ConfigException(
-                    SERVERS + " (auth_ldap.servers): the backend ldap needs 1 to " + SERVERS_MAX + " servers");
+                    SERVERS + " (auth_ldap.servers): the backend ldap needs 1 to " + MAX_SERVERS + " servers");
         }
         for (String each : hosts) {
             if (each.contains("/") || each.matches("[^:]*:[^:]*")) {
@@ -70,10 +70,10 @@ final class LdapVariables {
                 tls(),
                 timeout.isZero() ? ServerSettings.defaultTimeout(hosts.size()) : timeout,
                 Duration.ofMillis(
-                        settings.text(IDLE_TIMEOUT, "").equals("infinity")
+                        settings.string(IDLE_TIMEOUT, "").equals("infinity")
                                 ? Long.MAX_VALUE
                                 : number(IDLE_TIMEOUT, 300_000, 0, Integer.MAX_VALUE)),
-                number("LEVERET_LDAP_POOL_SIZE", 64, 1, POOL_SIZE_MAX));
+                number("LEVERET_LDAP_POOL_SIZE", 64, 1, MAX_POOL_SIZE));
     }
 
     private ServerSettings.@Nullable Tls tls() {
@@ -86,15 +86,15 @@ final class LdapVariables {
             return null;
         }
         Map<String, String> options = new HashMap<>();
-        TLS_OPTIONS.forEach((option, variable) -> {
-            String value = option.equals("server_name_indication") ? unlessNone(variable) : settings.given(variable);
+        TLS_VARIABLES.forEach((option, variable) -> {
+            String value = option.equals("server_name_indication") ? nullIfNone(variable) : settings.optional(variable);
             if (value != null) {
                 options.put(option, value);
             }
         });
-        ClientTls client = checked("auth_ldap.ssl_options ", () -> ClientTls.of(options, true));
+        ClientTls client = parseSetting("auth_ldap.ssl_options ", () -> ClientTls.of(options, true));
         try {
-            client.context();
+            client.createContext();
         } catch (SSLException e) {
             throw new ConfigException("auth_ldap.ssl_options: " + Causes.describe(e));
         }
@@ -102,17 +102,17 @@ final class LdapVariables {
                 client,
                 isStartTls,
                 TlsSettings.versions(settings, "LEVERET_LDAP_TLS_VERSIONS"),
-                word("LEVERET_LDAP_TLS_HOSTNAME_VERIFICATION", "none", "wildcard")
+                oneOf("LEVERET_LDAP_TLS_HOSTNAME_VERIFICATION", "none", "wildcard")
                         .equals("wildcard"));
     }
 
-    private LoginSettings logins() {
+    private LoginSettings loginSettings() {
         Template dnPattern = pattern("LEVERET_LDAP_USER_DN_PATTERN", Template.ofLogin("${username}"));
         return new LoginSettings(
                 dnPattern,
                 pattern("LEVERET_LDAP_USER_BIND_PATTERN", dnPattern),
                 lookup(),
-                account(
+                readBindIdentity(
                         "auth_ldap.other_bind",
                         "LEVERET_LDAP_OTHER_BIND",
                         "LEVERET_LDAP_OTHER_BIND_DN",
@@ -120,13 +120,13 @@ final class LdapVariables {
     }
 
     private Template pattern(String variable, Template fallback) {
-        String source = unlessNone(variable);
-        return source == null ? fallback : checked(variable + ": ", () -> Template.ofLogin(source));
+        String source = nullIfNone(variable);
+        return source == null ? fallback : parseSetting(variable + ": ", () -> Template.ofLogin(source));
     }
 
     private LoginSettings.@Nullable Lookup lookup() {
-        String attribute = unlessNone(LOOKUP_ATTRIBUTE);
-        String base = unlessNone(LOOKUP_BASE);
+        String attribute = nullIfNone(LOOKUP_ATTRIBUTE);
+        String base = nullIfNone(LOOKUP_BASE);
         if (attribute == null) {
             return null;
         } else if (base == null) {
@@ -135,7 +135,7 @@ final class LdapVariables {
         return new LoginSettings.Lookup(
                 base,
                 attribute,
-                account(
+                readBindIdentity(
                         "auth_ldap.dn_lookup_bind",
                         "LEVERET_LDAP_DN_LOOKUP_BIND",
                         "LEVERET_LDAP_DN_LOOKUP_BIND_DN",
@@ -143,11 +143,12 @@ final class LdapVariables {
     }
 
     /** Null for {@code as_user}. As in RabbitMQ, a word wins over a DN and password. */
-    private @Nullable Identity account(String key, String mode, String dnVariable, String passwordVariable) {
-        if (settings.given(mode) != null) {
-            return word(mode, "as_user", "anon").equals("anon") ? Identity.ANONYMOUS : null;
+    private @Nullable Identity readBindIdentity(
+            String key, String modeVariable, String dnVariable, String passwordVariable) {
+        if (settings.optional(modeVariable) != null) {
+            return oneOf(modeVariable, "as_user", "anon").equals("anon") ? Identity.ANONYMOUS : null;
         }
-        String dn = settings.given(dnVariable);
+        String dn = settings.optional(dnVariable);
         // Spaces around a password are part of it.
         String password = settings.environment().getOrDefault(passwordVariable, "");
         if ((dn == null) != password.isBlank()) {
@@ -158,41 +159,41 @@ final class LdapVariables {
     }
 
     private Queries queries() {
-        String groupBase = unlessNone("LEVERET_LDAP_GROUP_LOOKUP_BASE");
-        return checked(
+        String groupBase = nullIfNone("LEVERET_LDAP_GROUP_LOOKUP_BASE");
+        return parseSetting(
                 "",
                 () -> new Queries(
-                        settings.text("LEVERET_LDAP_VHOST_ACCESS_QUERY", EVERYBODY),
-                        settings.text("LEVERET_LDAP_RESOURCE_ACCESS_QUERY", EVERYBODY),
-                        settings.text("LEVERET_LDAP_TOPIC_ACCESS_QUERY", EVERYBODY),
-                        settings.text("LEVERET_LDAP_TAG_QUERIES", "[]"),
-                        groupBase == null ? unlessNone(LOOKUP_BASE) : groupBase));
+                        settings.string("LEVERET_LDAP_VHOST_ACCESS_QUERY", ALLOW_ALL_QUERY),
+                        settings.string("LEVERET_LDAP_RESOURCE_ACCESS_QUERY", ALLOW_ALL_QUERY),
+                        settings.string("LEVERET_LDAP_TOPIC_ACCESS_QUERY", ALLOW_ALL_QUERY),
+                        settings.string("LEVERET_LDAP_TAG_QUERIES", "[]"),
+                        groupBase == null ? nullIfNone(LOOKUP_BASE) : groupBase));
     }
 
-    private @Nullable String unlessNone(String variable) {
-        String value = settings.text(variable, "none");
+    private @Nullable String nullIfNone(String variable) {
+        String value = settings.string(variable, "none");
         return value.equals("none") ? null : value;
     }
 
-    private String word(String variable, String usual, String other) {
-        String value = settings.text(variable, usual);
-        if (!value.equals(usual) && !value.equals(other)) {
+    private String oneOf(String variable, String defaultValue, String alternative) {
+        String value = settings.string(variable, defaultValue);
+        if (!value.equals(defaultValue) && !value.equals(alternative)) {
             // Not with the value: somebody may have put a DN and its password there.
-            throw new ConfigException(variable + ": expected " + usual + " or " + other);
+            throw new ConfigException(variable + ": expected " + defaultValue + " or " + alternative);
         }
         return value;
     }
 
-    private int number(String variable, int fallback, int least, int most) {
-        String text = settings.text(variable, String.valueOf(fallback));
-        return checked(variable + ": ", () -> Values.number("number", text, least, most));
+    private int number(String variable, int fallback, int min, int max) {
+        String text = settings.string(variable, String.valueOf(fallback));
+        return parseSetting(variable + ": ", () -> Values.number("number", text, min, max));
     }
 
-    private static <T> T checked(String where, Supplier<T> parser) {
+    private static <T> T parseSetting(String errorPrefix, Supplier<T> parser) {
         try {
             return parser.get();
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(where + e.getMessage());
+            throw new ConfigException(errorPrefix + e.getMessage());
         }
     }
 }

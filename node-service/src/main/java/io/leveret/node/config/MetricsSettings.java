@@ -15,16 +15,16 @@ public final class MetricsSettings {
     private static final String PATH = "LEVERET_METRICS_PATH";
     private static final String TLS_PORT = "LEVERET_METRICS_TLS_PORT";
     private static final String TLS_BIND = "LEVERET_METRICS_TLS_BIND";
-    private static final String NEED = "LEVERET_METRICS_TLS_FAIL_IF_NO_PEER_CERT";
+    private static final String FAIL_IF_NO_PEER_CERT = "LEVERET_METRICS_TLS_FAIL_IF_NO_PEER_CERT";
     private static final String NONE = "none";
 
     private MetricsSettings() {}
 
     /** @throws ConfigException when a setting is missing or wrong */
     public static List<MetricsEndpoint> read(EnvironmentSettings settings) {
-        String tlsPort = settings.text(TLS_PORT, NONE);
+        String tlsPort = settings.string(TLS_PORT, NONE);
         // Who asks for TLS does not expect the same figures on an open port.
-        String port = settings.text(PORT, tlsPort.equals(NONE) ? "15692" : NONE);
+        String port = settings.string(PORT, tlsPort.equals(NONE) ? "15692" : NONE);
         List<MetricsEndpoint> endpoints = new ArrayList<>();
         if (!port.equals(NONE)) {
             endpoints.add(endpoint(settings, EnvironmentSettings.port(PORT, port), null));
@@ -36,12 +36,12 @@ public final class MetricsSettings {
     }
 
     private static MetricsEndpoint endpoint(EnvironmentSettings settings, int port, @Nullable TlsFiles tls) {
-        String path = settings.text(PATH, "/metrics");
+        String path = settings.string(PATH, "/metrics");
         if (!path.matches("/[\\w./~-]*")) {
             throw new ConfigException(PATH + ": " + Values.invalid("path", path, "one such as /metrics"));
         }
-        String bind = tls != null && settings.given(TLS_BIND) != null ? TLS_BIND : "LEVERET_METRICS_BIND";
-        String address = settings.ownAddress(bind, settings.text("LEVERET_BIND", "0.0.0.0"));
+        String bindVariable = tls != null && settings.optional(TLS_BIND) != null ? TLS_BIND : "LEVERET_METRICS_BIND";
+        String address = settings.localAddress(bindVariable, settings.string("LEVERET_BIND", "0.0.0.0"));
         return new MetricsEndpoint(
                 new InetSocketAddress(address, port),
                 path.replaceFirst("/+$", ""),
@@ -52,17 +52,19 @@ public final class MetricsSettings {
 
     private static TlsFiles tls(EnvironmentSettings settings) {
         return new TlsFiles(
-                file(settings, "LEVERET_METRICS_TLS_CERTIFICATE", TLS_PORT),
-                file(settings, "LEVERET_METRICS_TLS_KEY", TLS_PORT),
-                settings.given("LEVERET_METRICS_TLS_PASSWORD"),
-                settings.flag(NEED) ? file(settings, "LEVERET_METRICS_TLS_CA", NEED) : null);
+                requiredFile(settings, "LEVERET_METRICS_TLS_CERTIFICATE", TLS_PORT),
+                requiredFile(settings, "LEVERET_METRICS_TLS_KEY", TLS_PORT),
+                settings.optional("LEVERET_METRICS_TLS_PASSWORD"),
+                settings.flag(FAIL_IF_NO_PEER_CERT)
+                        ? requiredFile(settings, "LEVERET_METRICS_TLS_CA", FAIL_IF_NO_PEER_CERT)
+                        : null);
     }
 
-    static Path file(EnvironmentSettings settings, String name, String neededBy) {
-        String given = settings.given(name);
-        if (given == null) {
-            throw new ConfigException(neededBy + " needs a PEM file in " + name);
+    static Path requiredFile(EnvironmentSettings settings, String name, String requiredBy) {
+        String value = settings.optional(name);
+        if (value == null) {
+            throw new ConfigException(requiredBy + " needs a PEM file in " + name);
         }
-        return Path.of(given).toAbsolutePath();
+        return Path.of(value).toAbsolutePath();
     }
 }

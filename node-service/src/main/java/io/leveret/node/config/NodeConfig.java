@@ -33,14 +33,14 @@ import org.jspecify.annotations.Nullable;
  * @param shovels the static shovels
  * @param tls null: AMQP without TLS only
  * @param standby null: no other process waits for the data of this node
- * @param shown the variables that all this was read from, without secrets
+ * @param redactedVariables the variables that all this was read from, without secrets
  */
 public record NodeConfig(
         NodeName nodeName,
         NodeRole role,
         @Nullable String zone,
         boolean isSafeMode,
-        Path data,
+        Path dataDirectory,
         String secret,
         boolean isSecretChanged,
         List<MemberAddress> members,
@@ -61,20 +61,20 @@ public record NodeConfig(
         NodeLimits limits,
         ChainSettings auth,
         List<ShovelDefinition> shovels,
-        BootstrapSettings firstStart,
+        BootstrapSettings bootstrap,
         @Nullable TlsSettings tls,
         @Nullable StandbySettings standby,
-        Map<String, String> shown) {
+        Map<String, String> redactedVariables) {
 
     /** About 31 years. */
-    private static final int CONSUMER_TIMEOUT_SECONDS_MAX = 1_000_000_000;
+    private static final int MAX_CONSUMER_TIMEOUT_SECONDS = 1_000_000_000;
 
-    private static final int STANDBY_SECONDS_MAX = 3_600;
+    private static final int MAX_STANDBY_SECONDS = 3_600;
 
     /** This node's own entry of the member list. */
     public MemberAddress self() {
         return members.stream()
-                .filter(each -> each.name().equals(nodeName))
+                .filter(address -> address.name().equals(nodeName))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("checked when the settings were read"));
     }
@@ -86,13 +86,13 @@ public record NodeConfig(
      */
     public static NodeConfig fromEnvironment(Map<String, String> environment) {
         EnvironmentSettings settings = new EnvironmentSettings(environment);
-        NodeName name = new NodeName(settings.text("LEVERET_NODE_NAME", "rabbit1@localhost"));
-        List<MemberAddress> members = members(settings.text("LEVERET_INITIAL_MEMBERS", name + "=127.0.0.1"), name);
+        NodeName name = new NodeName(settings.string("LEVERET_NODE_NAME", "rabbit1@localhost"));
+        List<MemberAddress> members = members(settings.string("LEVERET_INITIAL_MEMBERS", name + "=127.0.0.1"), name);
         DiscoverySettings discovery = DiscoverySettings.read(settings);
-        boolean isAlone = members.size() == 1 && !discovery.namesOthers();
+        boolean isSingleNode = members.size() == 1 && !discovery.impliesOtherNodes();
         Duration netTickTime = settings.seconds("LEVERET_NET_TICKTIME", 10);
         Duration electionTimeout = settings.seconds("LEVERET_ELECTION_TIMEOUT_SECONDS", 1);
-        if (!isAlone) {
+        if (!isSingleNode) {
             TlsSettings.checkHosts(settings, members);
         }
         return new NodeConfig(
@@ -100,7 +100,7 @@ public record NodeConfig(
                 role(settings),
                 zone(settings),
                 settings.flag("LEVERET_SAFE_MODE"),
-                Path.of(settings.text("LEVERET_DATA", ".leveret/" + name.value())),
+                Path.of(settings.string("LEVERET_DATA", ".leveret/" + name.value())),
                 settings.secret(),
                 settings.flag("LEVERET_SECRET_CHANGED"),
                 members,
@@ -108,7 +108,7 @@ public record NodeConfig(
                 AmqpSettings.read(settings),
                 StompSettings.read(settings),
                 MetricsSettings.read(settings),
-                clusterInterface(settings, isAlone),
+                clusterInterface(settings, isSingleNode),
                 netTickTime,
                 settings.seconds("LEVERET_MIRROR_DEADLINE_SECONDS", 5),
                 EarlyFailover.read(settings, electionTimeout),
@@ -117,14 +117,14 @@ public record NodeConfig(
                 settings.seconds("LEVERET_DISK_DEADLINE_SECONDS", 10),
                 settings.seconds("LEVERET_PAUSE_AFTER_SECONDS", (int) netTickTime.toSeconds()),
                 electionTimeout,
-                settings.seconds("LEVERET_CONSUMER_TIMEOUT_SECONDS", 1_800, 0, CONSUMER_TIMEOUT_SECONDS_MAX),
+                settings.seconds("LEVERET_CONSUMER_TIMEOUT_SECONDS", 1_800, 0, MAX_CONSUMER_TIMEOUT_SECONDS),
                 NodeLimits.of(environment, HeapBudget.heapBytes()),
                 AuthSettings.read(settings),
                 settings.shovels(),
                 BootstrapSettings.read(settings, name.value()),
                 TlsSettings.read(settings),
-                standby(settings, members.get(0), isAlone),
-                SettingsRedactor.variables(environment));
+                standby(settings, members.get(0), isSingleNode),
+                SettingsRedactor.redactVariables(environment));
     }
 
     public boolean isTlsRequired() {
@@ -136,7 +136,7 @@ public record NodeConfig(
     }
 
     private static NodeRole role(EnvironmentSettings settings) {
-        String role = settings.text("LEVERET_ROLE", "broker");
+        String role = settings.string("LEVERET_ROLE", "broker");
         if (!role.equals("broker") && !role.equals("witness")) {
             throw new ConfigException("LEVERET_ROLE: " + Values.invalid("role", role, "broker or witness"));
         }
@@ -148,7 +148,7 @@ public record NodeConfig(
 
     /** Any value of a Kubernetes label is valid. */
     private static @Nullable String zone(EnvironmentSettings settings) {
-        String zone = settings.text("LEVERET_ZONE", "");
+        String zone = settings.string("LEVERET_ZONE", "");
         if (!zone.matches("[A-Za-z0-9._-]{0,63}")) {
             throw new ConfigException("LEVERET_ZONE: "
                     + Values.invalid("zone", zone, "up to 63 letters, digits, dots, hyphens and underscores"));
@@ -157,23 +157,24 @@ public record NodeConfig(
     }
 
     private static @Nullable StandbySettings standby(
-            EnvironmentSettings settings, MemberAddress self, boolean isAlone) {
-        Duration lease = settings.seconds("LEVERET_STANDBY_LEASE_SECONDS", 5, 2, STANDBY_SECONDS_MAX);
-        Duration margin = settings.seconds("LEVERET_STANDBY_MARGIN_SECONDS", 2, 1, STANDBY_SECONDS_MAX);
+            EnvironmentSettings settings, MemberAddress self, boolean isSingleNode) {
+        Duration lease = settings.seconds("LEVERET_STANDBY_LEASE_SECONDS", 5, 2, MAX_STANDBY_SECONDS);
+        Duration margin = settings.seconds("LEVERET_STANDBY_MARGIN_SECONDS", 2, 1, MAX_STANDBY_SECONDS);
         if (!settings.flag("LEVERET_STANDBY")) {
             return null;
         }
-        if (!isAlone) {
+        if (!isSingleNode) {
             throw new ConfigException(
                     "LEVERET_STANDBY: only a single node can have a standby. In a cluster, mirror the queues instead");
         }
         return new StandbySettings(lease, margin, self.control());
     }
 
-    /** @param isAlone then a container in two networks need not say in which one the other nodes are */
-    private static String clusterInterface(EnvironmentSettings settings, boolean isAlone) {
+    /** @param isSingleNode then a container in two networks need not say in which one the other nodes are */
+    private static String clusterInterface(EnvironmentSettings settings, boolean isSingleNode) {
         String name = "LEVERET_CLUSTER_INTERFACE";
-        String address = isAlone ? settings.firstOwnAddress(name, "127.0.0.1") : settings.ownAddress(name, "127.0.0.1");
+        String address =
+                isSingleNode ? settings.firstLocalAddress(name, "127.0.0.1") : settings.localAddress(name, "127.0.0.1");
         if (address.equals("0.0.0.0") || address.equals("0:0:0:0:0:0:0:0")) {
             throw new ConfigException("LEVERET_CLUSTER_INTERFACE: " + address
                     + " is a wildcard address; set a private address that only the nodes and the admin can reach");
@@ -202,6 +203,6 @@ public record NodeConfig(
 
     @Override
     public String toString() {
-        return "NodeConfig[" + nodeName + ", data=" + data + ", members=" + members + "]";
+        return "NodeConfig[" + nodeName + ", data=" + dataDirectory + ", members=" + members + "]";
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param channelMax maximum number of channels per connection, offered to clients
  * @param eventLoops the number of threads for connections and queues
  * @param warmUpMessages how many messages the node sends to itself before it starts
- * @param stopSync how long a planned stop waits for mirrors that are being synchronised
+ * @param stopSyncTimeout how long a planned stop waits for mirrors that are being synchronised
  */
 public record NodeLimits(
         ServerLimits server,
@@ -31,16 +31,16 @@ public record NodeLimits(
         long totalMemoryBytes,
         int eventLoops,
         int warmUpMessages,
-        Duration stopSync) {
-    private static final String MEMORY = "LEVERET_VM_MEMORY_HIGH_WATERMARK";
-    private static final String DISK = "LEVERET_DISK_FREE_LIMIT";
-    private static final int CHANNELS_USUAL = 2047;
-    private static final int CHANNELS_MOST = 65_535;
-    private static final int PREFETCH_MOST = 65_535;
-    private static final int LOOPS_MOST = 1024;
-    private static final int WARM_UP_MOST = 1_000_000;
+        Duration stopSyncTimeout) {
+    private static final String MEMORY_HIGH_WATERMARK = "LEVERET_VM_MEMORY_HIGH_WATERMARK";
+    private static final String DISK_FREE_LIMIT = "LEVERET_DISK_FREE_LIMIT";
+    private static final int DEFAULT_CHANNELS = 2047;
+    private static final int MAX_CHANNELS = 65_535;
+    private static final int MAX_PREFETCH = 65_535;
+    private static final int MAX_EVENT_LOOPS = 1024;
+    private static final int MAX_WARM_UP_MESSAGES = 1_000_000;
     /** With the handover of leaders, a stop stays within the minute that most supervisors are set to give. */
-    private static final int STOP_SYNC_SECONDS = 20;
+    private static final int DEFAULT_STOP_SYNC_SECONDS = 20;
 
     /**
      * @param heapBytes maximum size of the heap
@@ -48,41 +48,45 @@ public record NodeLimits(
      */
     static NodeLimits of(Map<String, String> environment, long heapBytes) {
         EnvironmentSettings settings = new EnvironmentSettings(environment);
-        ServerLimits usual = ServerLimits.usual(heapBytes);
-        long channels = number(settings, "LEVERET_CHANNEL_MAX", CHANNELS_USUAL, 0, CHANNELS_MOST);
-        long message = number(
-                settings, "LEVERET_MAX_MESSAGE_SIZE", usual.messageBytesMax(), 1, ServerLimits.MESSAGE_BYTES_MOST);
+        ServerLimits defaults = ServerLimits.defaults(heapBytes);
+        long maxChannels = number(settings, "LEVERET_CHANNEL_MAX", DEFAULT_CHANNELS, 0, MAX_CHANNELS);
+        long maxMessageBytes = number(
+                settings,
+                "LEVERET_MAX_MESSAGE_SIZE",
+                defaults.maxMessageBytes(),
+                1,
+                ServerLimits.MESSAGE_BYTES_HARD_LIMIT);
         NodeLimits limits = new NodeLimits(
                 new ServerLimits(
                         number(settings, "LEVERET_CONNECTION_MAX", -1, 0, Integer.MAX_VALUE),
                         number(settings, "LEVERET_CHANNEL_MAX_PER_NODE", -1, 0, Integer.MAX_VALUE),
-                        (int) message,
-                        usual.clientBytesMax(),
+                        (int) maxMessageBytes,
+                        defaults.maxClientBytes(),
                         new ConsumerLimits(
                                 number(settings, "LEVERET_CONSUMER_MAX_PER_CHANNEL", -1, 0, Integer.MAX_VALUE),
-                                (int) number(settings, "LEVERET_DEFAULT_CONSUMER_PREFETCH", 0, 0, PREFETCH_MOST),
-                                (int) number(settings, "LEVERET_DEFAULT_CHANNEL_PREFETCH", 0, 0, PREFETCH_MOST))),
-                channels == 0 ? CHANNELS_MOST : (int) channels,
-                settings.given(MEMORY),
-                settings.given(DISK),
+                                (int) number(settings, "LEVERET_DEFAULT_CONSUMER_PREFETCH", 0, 0, MAX_PREFETCH),
+                                (int) number(settings, "LEVERET_DEFAULT_CHANNEL_PREFETCH", 0, 0, MAX_PREFETCH))),
+                maxChannels == 0 ? MAX_CHANNELS : (int) maxChannels,
+                settings.optional(MEMORY_HIGH_WATERMARK),
+                settings.optional(DISK_FREE_LIMIT),
                 number(settings, "LEVERET_TOTAL_MEMORY", 0, 1, Long.MAX_VALUE),
-                (int) number(settings, "LEVERET_EVENT_LOOPS", EventLoops.usualCount(), 1, LOOPS_MOST),
-                (int) number(settings, "LEVERET_WARM_UP_MESSAGES", 0, 0, WARM_UP_MOST),
-                Duration.ofSeconds(
-                        number(settings, "LEVERET_STOP_SYNC_SECONDS", STOP_SYNC_SECONDS, 0, Integer.MAX_VALUE)));
-        watermark(MEMORY, limits.memoryHighWatermark, 1, 1);
-        watermark(DISK, limits.diskFreeLimit, 1, Long.MAX_VALUE);
+                (int) number(settings, "LEVERET_EVENT_LOOPS", EventLoops.defaultCount(), 1, MAX_EVENT_LOOPS),
+                (int) number(settings, "LEVERET_WARM_UP_MESSAGES", 0, 0, MAX_WARM_UP_MESSAGES),
+                Duration.ofSeconds(number(
+                        settings, "LEVERET_STOP_SYNC_SECONDS", DEFAULT_STOP_SYNC_SECONDS, 0, Integer.MAX_VALUE)));
+        parseWatermark(MEMORY_HIGH_WATERMARK, limits.memoryHighWatermark, 1, 1);
+        parseWatermark(DISK_FREE_LIMIT, limits.diskFreeLimit, 1, Long.MAX_VALUE);
         return limits;
     }
 
-    static long number(EnvironmentSettings settings, String name, long fallback, long least, long most) {
-        String value = settings.given(name);
+    static long number(EnvironmentSettings settings, String name, long fallback, long min, long max) {
+        String value = settings.optional(name);
         if (value == null || (fallback < 0 && value.equals("infinity"))) {
             return fallback;
         }
         OptionalLong number = ByteSize.parseVariable(value);
-        if (number.isEmpty() || number.getAsLong() < least || number.getAsLong() > most) {
-            throw new ConfigException(name + ": " + Values.invalid("number", value, least + " to " + most));
+        if (number.isEmpty() || number.getAsLong() < min || number.getAsLong() > max) {
+            throw new ConfigException(name + ": " + Values.invalid("number", value, min + " to " + max));
         }
         return number.getAsLong();
     }
@@ -91,21 +95,21 @@ public record NodeLimits(
     public void applyTo(MemoryMonitor memory, DiskSpaceMonitor disk) {
         long machineBytes = totalMemoryBytes > 0 ? totalMemoryBytes : memory.physicalBytes();
         if (memoryHighWatermark != null) {
-            memory.setLimitBytes(watermark(MEMORY, memoryHighWatermark, machineBytes, 1));
+            memory.setLimitBytes(parseWatermark(MEMORY_HIGH_WATERMARK, memoryHighWatermark, machineBytes, 1));
         }
         if (diskFreeLimit != null) {
-            disk.setLowBytes(watermark(DISK, diskFreeLimit, machineBytes, Long.MAX_VALUE));
+            disk.setLimitBytes(parseWatermark(DISK_FREE_LIMIT, diskFreeLimit, machineBytes, Long.MAX_VALUE));
         }
     }
 
-    private static long watermark(String name, @Nullable String text, long memoryBytes, double most) {
+    private static long parseWatermark(String name, @Nullable String text, long memoryBytes, double maxFraction) {
         if (text == null) {
             return 0;
         }
         if (text.contains(".")) {
-            double part = part(text);
-            if (part >= 0 && part <= most) {
-                return (long) (memoryBytes * part);
+            double fraction = parseFraction(text);
+            if (fraction >= 0 && fraction <= maxFraction) {
+                return (long) (memoryBytes * fraction);
             }
         } else if (ByteSize.parseVariable(text).isPresent()) {
             return ByteSize.parseVariable(text).getAsLong();
@@ -114,7 +118,7 @@ public record NodeLimits(
                 + Values.invalid("limit", text, "a size such as 2GB, or a fraction of the memory such as 0.4"));
     }
 
-    private static double part(String text) {
+    private static double parseFraction(String text) {
         try {
             return Double.parseDouble(text);
         } catch (NumberFormatException e) {

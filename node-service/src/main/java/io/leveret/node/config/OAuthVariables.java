@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the settings of the OAuth 2 backend. A resource server inherits each setting that it does not have. */
 final class OAuthVariables {
-    private static final String ID = "LEVERET_OAUTH2_RESOURCE_SERVER_ID";
+    private static final String RESOURCE_SERVER_ID = "LEVERET_OAUTH2_RESOURCE_SERVER_ID";
     private static final String ISSUER = "LEVERET_OAUTH2_ISSUER";
     private static final String JWKS = "LEVERET_OAUTH2_JWKS_URL";
     private static final String ALGORITHMS = "LEVERET_OAUTH2_ALGORITHMS";
@@ -32,69 +32,73 @@ final class OAuthVariables {
     private static final String NO_PREFIX = "''";
 
     /** The variables of the options of {@link ClientTls}. */
-    private static final Map<String, String> TLS = Map.of(
+    private static final Map<String, String> TLS_VARIABLES = Map.of(
             "verify", "LEVERET_OAUTH2_TLS_VERIFY",
             "cacertfile", "LEVERET_OAUTH2_CA",
             "depth", "LEVERET_OAUTH2_TLS_DEPTH");
 
     private final EnvironmentSettings settings;
     private final Map<String, Provider> providers = new HashMap<>();
-    private final Provider topProvider;
-    private final KeyConfig topKeys;
+    private final Provider defaultProvider;
+    private final KeyConfig defaultKeys;
 
     private OAuthVariables(EnvironmentSettings settings) {
         this.settings = settings;
         Map<String, String> tls = new HashMap<>();
-        TLS.forEach((option, variable) -> tls.compute(option, (key, absent) -> settings.given(variable)));
-        https(ISSUER, settings.given(ISSUER));
-        topProvider = new Provider(
-                settings.given(ISSUER), https(JWKS, settings.given(JWKS)), WebTls.checked("auth_oauth2.https", tls));
-        topKeys = keys(
+        TLS_VARIABLES.forEach(
+                (option, variable) -> tls.compute(option, (key, previous) -> settings.optional(variable)));
+        parseHttpsUrl(ISSUER, settings.optional(ISSUER));
+        defaultProvider = new Provider(
+                settings.optional(ISSUER),
+                parseHttpsUrl(JWKS, settings.optional(JWKS)),
+                WebTls.loadAndValidate("auth_oauth2.https", tls));
+        defaultKeys = keys(
                 TermMap.read(settings, "LEVERET_OAUTH2_SIGNING_KEYS"),
-                settings.given("LEVERET_OAUTH2_DEFAULT_KEY"),
-                algorithms(ALGORITHMS, settings.words(ALGORITHMS, String.join(",", SigningKey.ALGORITHMS))));
-        TermMap named = TermMap.read(settings, PROVIDERS);
-        if (named != null) {
-            named.maps().forEach((name, each) -> providers.put(name, provider(each)));
+                settings.optional("LEVERET_OAUTH2_DEFAULT_KEY"),
+                validateAlgorithms(ALGORITHMS, settings.list(ALGORITHMS, String.join(",", SigningKey.ALGORITHMS))));
+        TermMap namedProviders = TermMap.read(settings, PROVIDERS);
+        if (namedProviders != null) {
+            namedProviders.nestedMaps().forEach((name, map) -> providers.put(name, provider(map)));
         }
     }
 
     static BackendSettings read(EnvironmentSettings settings) {
-        OAuthSettings read = new OAuthVariables(settings).all();
-        return clock -> new OAuthBackend(read, clock);
+        OAuthSettings oauthSettings = new OAuthVariables(settings).readAll();
+        return clock -> new OAuthBackend(oauthSettings, clock);
     }
 
-    private OAuthSettings all() {
+    private OAuthSettings readAll() {
         Map<String, ResourceServer> servers = new HashMap<>();
-        TermMap others = TermMap.read(settings, "LEVERET_OAUTH2_RESOURCE_SERVERS");
-        if (others != null) {
-            others.maps().forEach((name, each) -> {
-                String id = each.text("id", name);
-                servers.put(id, server(id, each));
+        TermMap additionalServers = TermMap.read(settings, "LEVERET_OAUTH2_RESOURCE_SERVERS");
+        if (additionalServers != null) {
+            additionalServers.nestedMaps().forEach((name, map) -> {
+                String id = map.string("id", name);
+                servers.put(id, readServer(id, map));
             });
         }
-        String id = settings.given(ID);
-        ResourceServer top = id == null ? null : server(id, new TermMap(ID, Map.of()));
-        if (top != null) {
-            servers.put(top.id(), top);
+        String id = settings.optional(RESOURCE_SERVER_ID);
+        ResourceServer defaultServer = id == null ? null : readServer(id, new TermMap(RESOURCE_SERVER_ID, Map.of()));
+        if (defaultServer != null) {
+            servers.put(defaultServer.id(), defaultServer);
         } else if (servers.isEmpty()) {
             throw new ConfigException(
-                    "the backend oauth2 needs the audience of its tokens: set auth_oauth2.resource_server_id or " + ID);
+                    "the backend oauth2 needs the audience of its tokens: set auth_oauth2.resource_server_id or "
+                            + RESOURCE_SERVER_ID);
         }
         return new OAuthSettings(
                 Map.copyOf(servers),
-                isOn("LEVERET_OAUTH2_VERIFY_AUD") ? null : top,
-                Set.copyOf(settings.words("LEVERET_OAUTH2_OTHER_ISSUERS", "none")),
-                isOn("LEVERET_OAUTH2_REQUIRE_EXPIRY"));
+                flagOrTrue("LEVERET_OAUTH2_VERIFY_AUD") ? null : defaultServer,
+                Set.copyOf(settings.list("LEVERET_OAUTH2_OTHER_ISSUERS", "none")),
+                flagOrTrue("LEVERET_OAUTH2_REQUIRE_EXPIRY"));
     }
 
-    private boolean isOn(String variable) {
-        return settings.given(variable) == null || settings.flag(variable);
+    private boolean flagOrTrue(String variable) {
+        return settings.optional(variable) == null || settings.flag(variable);
     }
 
-    private ResourceServer server(String id, TermMap own) {
+    private ResourceServer readServer(String id, TermMap config) {
         // As in RabbitMQ, verify_aud and additional_scopes_key have no effect here.
-        own.withOnly(
+        config.checkAllowedKeys(
                 "id",
                 "resource_server_type",
                 "scope_prefix",
@@ -105,18 +109,18 @@ final class OAuthVariables {
                 "verify_aud",
                 "key_config",
                 "oauth_provider_id");
-        String prefix = own.text("scope_prefix", settings.text("LEVERET_OAUTH2_SCOPE_PREFIX", id + "."));
-        TermMap aliases = own.map("scope_aliases");
-        TermMap keys = own.map("key_config");
+        String prefix = config.string("scope_prefix", settings.string("LEVERET_OAUTH2_SCOPE_PREFIX", id + "."));
+        TermMap aliases = config.map("scope_aliases");
+        TermMap keys = config.map("key_config");
         ResourceServer server = new ResourceServer(
                 id,
-                own.text("resource_server_type", settings.text("LEVERET_OAUTH2_RESOURCE_SERVER_TYPE", "")),
+                config.string("resource_server_type", settings.string("LEVERET_OAUTH2_RESOURCE_SERVER_TYPE", "")),
                 prefix.equals(NO_PREFIX) ? "" : prefix,
-                own.text("extra_scopes_source", settings.text("LEVERET_OAUTH2_ADDITIONAL_SCOPES_KEY", "")),
+                config.string("extra_scopes_source", settings.string("LEVERET_OAUTH2_ADDITIONAL_SCOPES_KEY", "")),
                 aliases(aliases == null ? TermMap.read(settings, "LEVERET_OAUTH2_SCOPE_ALIASES") : aliases),
-                own.texts("preferred_username_claims", settings.words("LEVERET_OAUTH2_USERNAME_CLAIMS", "none")),
-                keys == null ? topKeys : keys(keys),
-                provider(own.text("oauth_provider_id", settings.text("LEVERET_OAUTH2_DEFAULT_PROVIDER", ""))));
+                config.strings("preferred_username_claims", settings.list("LEVERET_OAUTH2_USERNAME_CLAIMS", "none")),
+                keys == null ? defaultKeys : keys(keys),
+                provider(config.string("oauth_provider_id", settings.string("LEVERET_OAUTH2_DEFAULT_PROVIDER", ""))));
         if (server.keys().byId().isEmpty() && !server.provider().publishesKeys()) {
             throw new ConfigException("the resource server '" + id + "' has no signing keys: set auth_oauth2.issuer ("
                     + ISSUER + "), auth_oauth2.jwks_url or auth_oauth2.signing_keys");
@@ -124,17 +128,17 @@ final class OAuthVariables {
         return server;
     }
 
-    private static @Nullable Map<String, List<String>> aliases(@Nullable TermMap written) {
-        if (written == null) {
+    private static @Nullable Map<String, List<String>> aliases(@Nullable TermMap configured) {
+        if (configured == null) {
             return null;
         }
         Map<String, List<String>> aliases = new HashMap<>();
-        written.entries().keySet().forEach(each -> aliases.put(each, written.texts(each, List.of())));
+        configured.entries().keySet().forEach(each -> aliases.put(each, configured.strings(each, List.of())));
         return aliases;
     }
 
     private Provider provider(String name) {
-        Provider provider = name.isEmpty() ? topProvider : providers.get(name);
+        Provider provider = name.isEmpty() ? defaultProvider : providers.get(name);
         if (provider == null) {
             throw new ConfigException(
                     "the OAuth 2 provider '" + name + "' is not in auth_oauth2.oauth_providers (" + PROVIDERS + ")");
@@ -142,12 +146,13 @@ final class OAuthVariables {
         return provider;
     }
 
-    private static Provider provider(TermMap own) {
-        own.withOnly("issuer", "jwks_uri", "https", "token_endpoint", "authorization_endpoint", "end_session_endpoint");
+    private static Provider provider(TermMap config) {
+        config.checkAllowedKeys(
+                "issuer", "jwks_uri", "https", "token_endpoint", "authorization_endpoint", "end_session_endpoint");
         Map<String, String> options = new HashMap<>();
-        TermMap tls = own.map("https");
+        TermMap tls = config.map("https");
         if (tls != null) {
-            tls.withOnly(
+            tls.checkAllowedKeys(
                     "verify",
                     "peer_verification",
                     "cacertfile",
@@ -155,55 +160,58 @@ final class OAuthVariables {
                     "hostname_verification",
                     "crl_check",
                     "fail_if_no_peer_cert");
-            if (!tls.text("crl_check", "false").equals("false")) {
-                throw new ConfigException(tls.where()
+            if (!tls.string("crl_check", "false").equals("false")) {
+                throw new ConfigException(tls.settingName()
                         + ", crl_check: revocation lists are not checked, so revoked certificates would be accepted");
             }
-            tls.entries().keySet().forEach(each -> options.put(each, tls.text(each, "")));
-            options.putIfAbsent("verify", tls.text("peer_verification", "verify_peer"));
+            tls.entries().keySet().forEach(each -> options.put(each, tls.string(each, "")));
+            options.putIfAbsent("verify", tls.string("peer_verification", "verify_peer"));
         }
-        https(own.where() + ", issuer", own.text("issuer"));
+        parseHttpsUrl(config.settingName() + ", issuer", config.string("issuer"));
         return new Provider(
-                own.text("issuer"),
-                https(own.where() + ", jwks_uri", own.text("jwks_uri")),
-                WebTls.checked(own.where() + ", https", options));
+                config.string("issuer"),
+                parseHttpsUrl(config.settingName() + ", jwks_uri", config.string("jwks_uri")),
+                WebTls.loadAndValidate(config.settingName() + ", https", options));
     }
 
-    private static @Nullable WebAddress https(String where, @Nullable String url) {
+    private static @Nullable WebAddress parseHttpsUrl(String settingName, @Nullable String url) {
         try {
             return url == null ? null : WebAddress.parseHttps(url);
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(where + ": " + e.getMessage());
+            throw new ConfigException(settingName + ": " + e.getMessage());
         }
     }
 
-    private static KeyConfig keys(TermMap own) {
-        own.withOnly("signing_keys", "default_key", "algorithms");
+    private static KeyConfig keys(TermMap config) {
+        config.checkAllowedKeys("signing_keys", "default_key", "algorithms");
         return keys(
-                own.map("signing_keys"),
-                own.text("default_key"),
-                algorithms(own.where(), own.texts("algorithms", SigningKey.ALGORITHMS)));
+                config.map("signing_keys"),
+                config.string("default_key"),
+                validateAlgorithms(config.settingName(), config.strings("algorithms", SigningKey.ALGORITHMS)));
     }
 
-    private static KeyConfig keys(@Nullable TermMap written, @Nullable String defaultId, Set<String> algorithms) {
+    private static KeyConfig keys(@Nullable TermMap configured, @Nullable String defaultId, Set<String> algorithms) {
         Map<String, SigningKey> keys = new HashMap<>();
-        if (written != null) {
-            written.entries().forEach((id, term) -> keys.put(id, key(written.where() + ", key '" + id + "'", term)));
+        if (configured != null) {
+            configured
+                    .entries()
+                    .forEach((id, term) ->
+                            keys.put(id, parseSigningKey(configured.settingName() + ", key '" + id + "'", term)));
         }
         return new KeyConfig(Map.copyOf(keys), defaultId, algorithms);
     }
 
-    private static Set<String> algorithms(String where, List<String> names) {
+    private static Set<String> validateAlgorithms(String settingName, List<String> names) {
         for (String each : names.isEmpty() ? List.of("none") : names) {
             if (!SigningKey.ALGORITHMS.contains(each)) {
-                throw new ConfigException(
-                        where + ": " + Values.invalid("algorithm", each, String.join(", ", SigningKey.ALGORITHMS)));
+                throw new ConfigException(settingName + ": "
+                        + Values.invalid("algorithm", each, String.join(", ", SigningKey.ALGORITHMS)));
             }
         }
         return Set.copyOf(names);
     }
 
-    private static SigningKey key(String where, ErlangTerm term) {
+    private static SigningKey parseSigningKey(String settingName, ErlangTerm term) {
         List<ErlangTerm> pair = term instanceof ErlangTerm.Tuple tuple ? tuple.elements() : List.of();
         ErlangTerm value = pair.size() == 2 ? pair.get(1) : term;
         try {
@@ -212,17 +220,17 @@ final class OAuthVariables {
                 case "pem", "json" -> SigningKey.parse(value.word());
                 case "map" -> {
                     Map<String, String> jwk = new HashMap<>();
-                    TermMap.of(where, value).entries().forEach((field, each) -> jwk.put(field, each.word()));
+                    TermMap.of(settingName, value).entries().forEach((field, each) -> jwk.put(field, each.word()));
                     yield SigningKey.ofJwk(jwk);
                 }
                 default ->
                     throw new ConfigException(
-                            where + ": expected {pem_file, Path}, {pem, Text}, {json, Text} or {map, Map}");
+                            settingName + ": expected {pem_file, Path}, {pem, Text}, {json, Text} or {map, Map}");
             };
         } catch (IOException e) {
-            throw new ConfigException(where + ": " + Causes.cannotRead(value.word(), e));
+            throw new ConfigException(settingName + ": " + Causes.cannotRead(value.word(), e));
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(where + ": " + e.getMessage());
+            throw new ConfigException(settingName + ": " + e.getMessage());
         }
     }
 }

@@ -41,17 +41,17 @@ public record StompSettings(
     private static final String WEB_TLS_PORT = "LEVERET_WEB_STOMP_TLS_PORT";
     private static final String WEB_VERIFY = "LEVERET_WEB_STOMP_TLS_VERIFY_PEER";
     private static final String PATH = "LEVERET_WEB_STOMP_PATH";
-    private static final String FRAME = "LEVERET_WEB_STOMP_FRAME";
+    private static final String FRAME_TYPE = "LEVERET_WEB_STOMP_FRAME";
     private static final String ORIGINS = "LEVERET_WEB_STOMP_ORIGINS";
     private static final String NONE = "none";
-    private static final int FRAME_BYTES = 4 << 20;
+    private static final int DEFAULT_MAX_FRAME_BYTES = 4 << 20;
 
     /** STOMP over TCP, and over TLS with the node's certificate. */
     public record Plain(
             List<InetSocketAddress> listeners,
             List<InetSocketAddress> tlsListeners,
             @Nullable Networks proxies,
-            int frameBytesMax,
+            int maxFrameBytes,
             boolean isImplicitConnect,
             boolean isCertificateLogin) {}
 
@@ -63,15 +63,15 @@ public record StompSettings(
             WebSocketConfig sockets) {}
 
     /** What would keep STOMP from starting with these variables. Blocks while it loads the certificates. */
-    public static List<String> faults(Map<String, String> variables) {
+    public static List<String> validate(Map<String, String> variables) {
         EnvironmentSettings settings = new EnvironmentSettings(variables);
         try {
             StompSettings stomp = read(settings);
             if (stomp.plain != null && !stomp.plain.tlsListeners.isEmpty()) {
-                load(TlsSettings.read(settings));
+                checkCertificates(TlsSettings.read(settings));
             }
             if (stomp.web != null) {
-                load(stomp.web.tls);
+                checkCertificates(stomp.web.tls);
             }
             return List.of();
         } catch (ConfigException | IllegalStateException e) {
@@ -79,9 +79,9 @@ public record StompSettings(
         }
     }
 
-    private static void load(@Nullable TlsSettings tls) {
+    private static void checkCertificates(@Nullable TlsSettings tls) {
         if (tls != null) {
-            TlsFileWatcher.check(tls.files());
+            TlsFileWatcher.validate(tls.files());
         }
     }
 
@@ -89,8 +89,8 @@ public record StompSettings(
     static StompSettings read(EnvironmentSettings settings) {
         Plain plain = settings.flag("LEVERET_STOMP") ? plain(settings) : null;
         Web web = settings.flag("LEVERET_WEB_STOMP") ? web(settings) : null;
-        String user = settings.text("LEVERET_STOMP_DEFAULT_USER", "guest");
-        String exchange = settings.text("LEVERET_STOMP_TOPIC_EXCHANGE", "amq.topic");
+        String user = settings.string("LEVERET_STOMP_DEFAULT_USER", "guest");
+        String exchange = settings.string("LEVERET_STOMP_TOPIC_EXCHANGE", "amq.topic");
         if (!ShortString.fits(exchange)) {
             throw new ConfigException("LEVERET_STOMP_TOPIC_EXCHANGE: the name is longer than 255 bytes");
         }
@@ -98,10 +98,10 @@ public record StompSettings(
                 Plugins.optionalIn(settings.environment()),
                 user.equals(NONE)
                         ? null
-                        : new StompConfig.Passcode(user, settings.text("LEVERET_STOMP_DEFAULT_PASS", "guest")),
-                settings.text("LEVERET_STOMP_DEFAULT_VHOST", "/"),
+                        : new StompConfig.Passcode(user, settings.string("LEVERET_STOMP_DEFAULT_PASS", "guest")),
+                settings.string("LEVERET_STOMP_DEFAULT_VHOST", "/"),
                 exchange,
-                settings.given("LEVERET_STOMP_NACK_REQUEUE") == null || settings.flag("LEVERET_STOMP_NACK_REQUEUE"),
+                settings.optional("LEVERET_STOMP_NACK_REQUEUE") == null || settings.flag("LEVERET_STOMP_NACK_REQUEUE"),
                 settings.flag("LEVERET_STOMP_HIDE_SERVER_INFO"),
                 settings.seconds("LEVERET_STOMP_LOGIN_TIMEOUT_SECONDS", 10),
                 plain,
@@ -109,62 +109,62 @@ public record StompSettings(
     }
 
     private static Plain plain(EnvironmentSettings settings) {
-        List<InetSocketAddress> withTls =
-                settings.given(TLS_PORT) == null ? List.of() : settings.listeners(TLS_PORT, 0);
-        if (!withTls.isEmpty() && !TlsSettings.hasCertificate(settings)) {
+        List<InetSocketAddress> tlsListeners =
+                settings.optional(TLS_PORT) == null ? List.of() : settings.listeners(TLS_PORT, 0);
+        if (!tlsListeners.isEmpty() && !TlsSettings.hasCertificate(settings)) {
             throw new ConfigException(
                     TLS_PORT + " needs the node's certificate: set LEVERET_TLS_CERTIFICATE (ssl_options.certfile)");
         }
         return new Plain(
                 settings.listeners("LEVERET_STOMP_PORT", 61_613),
-                withTls,
+                tlsListeners,
                 AmqpSettings.proxies(settings, AmqpSettings.STOMP_PROXY_PROTOCOL),
-                frameBytesMax(settings, "LEVERET_STOMP_MAX_FRAME_SIZE", FRAME_BYTES),
+                readMaxFrameBytes(settings, "LEVERET_STOMP_MAX_FRAME_SIZE", DEFAULT_MAX_FRAME_BYTES),
                 settings.flag("LEVERET_STOMP_IMPLICIT_CONNECT"),
                 settings.flag("LEVERET_STOMP_CERT_LOGIN"));
     }
 
     /** No message is larger than the most, so a higher limit means the same. */
-    private static int frameBytesMax(EnvironmentSettings settings, String name, int fallback) {
+    private static int readMaxFrameBytes(EnvironmentSettings settings, String name, int fallback) {
         return (int) Math.min(
-                ServerLimits.MESSAGE_BYTES_MOST, NodeLimits.number(settings, name, fallback, 1, Long.MAX_VALUE));
+                ServerLimits.MESSAGE_BYTES_HARD_LIMIT, NodeLimits.number(settings, name, fallback, 1, Long.MAX_VALUE));
     }
 
     private static Web web(EnvironmentSettings settings) {
-        String path = settings.text(PATH, "/ws");
+        String path = settings.string(PATH, "/ws");
         if (!path.matches("/[\\w./~-]*")) {
             throw new ConfigException(PATH + ": " + Values.invalid("path", path, "one such as /ws"));
         }
-        String frame = settings.text(FRAME, "text");
-        if (!frame.equals("text") && !frame.equals("binary")) {
-            throw new ConfigException(FRAME + ": " + Values.invalid("value", frame, "text or binary"));
+        String frameType = settings.string(FRAME_TYPE, "text");
+        if (!frameType.equals("text") && !frameType.equals("binary")) {
+            throw new ConfigException(FRAME_TYPE + ": " + Values.invalid("value", frameType, "text or binary"));
         }
-        int usualBytes = frameBytesMax(settings, "LEVERET_STOMP_MAX_FRAME_SIZE", FRAME_BYTES);
+        int defaultMaxFrameBytes = readMaxFrameBytes(settings, "LEVERET_STOMP_MAX_FRAME_SIZE", DEFAULT_MAX_FRAME_BYTES);
         return new Web(
                 webListener(settings, "LEVERET_WEB_STOMP_PORT", "15674", "LEVERET_WEB_STOMP_BIND"),
                 webTls(settings),
                 AmqpSettings.proxies(settings, AmqpSettings.WEB_STOMP_PROXY_PROTOCOL),
                 new WebSocketConfig(
                         path,
-                        frame.equals("text") ? Framing.TEXT : Framing.BINARY,
-                        frameBytesMax(settings, "LEVERET_WEB_STOMP_MAX_FRAME_SIZE", usualBytes),
+                        frameType.equals("text") ? Framing.TEXT : Framing.BINARY,
+                        readMaxFrameBytes(settings, "LEVERET_WEB_STOMP_MAX_FRAME_SIZE", defaultMaxFrameBytes),
                         origins(settings),
                         settings.flag("LEVERET_WEB_STOMP_HTTP_AUTH")));
     }
 
     private static List<InetSocketAddress> webListener(
-            EnvironmentSettings settings, String name, String fallback, String bind) {
-        String port = settings.text(name, fallback);
+            EnvironmentSettings settings, String name, String fallback, String bindVariable) {
+        String port = settings.string(name, fallback);
         return port.equals(NONE)
                 ? List.of()
                 : List.of(new InetSocketAddress(
-                        settings.ownAddress(bind, settings.text("LEVERET_BIND", "0.0.0.0")),
+                        settings.localAddress(bindVariable, settings.string("LEVERET_BIND", "0.0.0.0")),
                         EnvironmentSettings.port(name, port)));
     }
 
     private static Set<String> origins(EnvironmentSettings settings) {
         Set<String> origins = new HashSet<>();
-        for (String each : settings.text(ORIGINS, "").split("[,\\s]+", -1)) {
+        for (String each : settings.string(ORIGINS, "").split("[,\\s]+", -1)) {
             if (each.matches("[A-Za-z][\\w+.-]*://[^/*]+")) {
                 origins.add(each.toLowerCase(Locale.ROOT));
             } else if (!each.isEmpty()) {
@@ -180,15 +180,17 @@ public record StompSettings(
         if (listeners.isEmpty()) {
             return null;
         }
-        boolean isVerified = settings.flag(WEB_VERIFY);
+        boolean verifyPeer = settings.flag(WEB_VERIFY);
         return new TlsSettings(
                 listeners,
                 new TlsFiles(
-                        MetricsSettings.file(settings, "LEVERET_WEB_STOMP_TLS_CERTIFICATE", WEB_TLS_PORT),
-                        MetricsSettings.file(settings, "LEVERET_WEB_STOMP_TLS_KEY", WEB_TLS_PORT),
-                        settings.given("LEVERET_WEB_STOMP_TLS_PASSWORD"),
-                        isVerified ? MetricsSettings.file(settings, "LEVERET_WEB_STOMP_TLS_CA", WEB_VERIFY) : null),
-                TlsSettings.clientCertificates(isVerified, settings.flag("LEVERET_WEB_STOMP_TLS_FAIL_IF_NO_PEER_CERT")),
+                        MetricsSettings.requiredFile(settings, "LEVERET_WEB_STOMP_TLS_CERTIFICATE", WEB_TLS_PORT),
+                        MetricsSettings.requiredFile(settings, "LEVERET_WEB_STOMP_TLS_KEY", WEB_TLS_PORT),
+                        settings.optional("LEVERET_WEB_STOMP_TLS_PASSWORD"),
+                        verifyPeer
+                                ? MetricsSettings.requiredFile(settings, "LEVERET_WEB_STOMP_TLS_CA", WEB_VERIFY)
+                                : null),
+                TlsSettings.clientCertificates(verifyPeer, settings.flag("LEVERET_WEB_STOMP_TLS_FAIL_IF_NO_PEER_CERT")),
                 TlsConfig.UserNameSource.DISTINGUISHED_NAME,
                 TlsSettings.versions(settings, "LEVERET_WEB_STOMP_TLS_VERSIONS"),
                 false,

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * An Erlang map or property list from a setting. Its methods throw {@link ConfigException}, and quote no value.
  *
- * @param where names it in exceptions
+ * @param settingName names it in exceptions
  */
-record TermMap(String where, Map<String, ErlangTerm> entries) {
+record TermMap(String settingName, Map<String, ErlangTerm> entries) {
 
     /** Null if the variable is not set. */
     static @Nullable TermMap read(EnvironmentSettings settings, String variable) {
-        String source = settings.given(variable);
+        String source = settings.optional(variable);
         try {
             return source == null ? null : of(variable, ErlangTerm.parse(source));
         } catch (IllegalArgumentException e) {
@@ -24,53 +24,53 @@ record TermMap(String where, Map<String, ErlangTerm> entries) {
         }
     }
 
-    static TermMap of(String where, ErlangTerm term) {
+    static TermMap of(String settingName, ErlangTerm term) {
         if (!(term instanceof ErlangTerm.Sequence list)) {
-            throw new ConfigException(where + ": expected a map, or a list of {key, value}");
+            throw new ConfigException(settingName + ": expected a map, or a list of {key, value}");
         }
         Map<String, ErlangTerm> entries = new LinkedHashMap<>();
         for (ErlangTerm each : list.elements()) {
             if (!(each instanceof ErlangTerm.Tuple pair) || pair.elements().size() != 2) {
-                throw new ConfigException(where + ": expected a map, or a list of {key, value}");
+                throw new ConfigException(settingName + ": expected a map, or a list of {key, value}");
             }
             entries.putIfAbsent(pair.elements().get(0).word(), pair.elements().get(1));
         }
-        return new TermMap(where, entries);
+        return new TermMap(settingName, entries);
     }
 
     /** Refuses other keys, because a misspelt restriction would let more users in. */
-    TermMap withOnly(String... keys) {
+    TermMap checkAllowedKeys(String... keys) {
         for (String each : entries.keySet()) {
             if (!List.of(keys).contains(each)) {
-                throw new ConfigException(where + ": " + Values.invalid("key", each, String.join(", ", keys)));
+                throw new ConfigException(settingName + ": " + Values.invalid("key", each, String.join(", ", keys)));
             }
         }
         return this;
     }
 
     @Nullable
-    String text(String key) {
+    String string(String key) {
         ErlangTerm value = entries.get(key);
         if (value != null && !value.isSimple()) {
-            throw new ConfigException(where + ", " + key + ": expected a string");
+            throw new ConfigException(settingName + ", " + key + ": expected a string");
         }
         return value == null ? null : value.word();
     }
 
-    String text(String key, String fallback) {
-        String value = text(key);
+    String string(String key, String fallback) {
+        String value = string(key);
         return value == null ? fallback : value;
     }
 
     /** A list of strings, or a single one. */
-    List<String> texts(String key, List<String> fallback) {
+    List<String> strings(String key, List<String> fallback) {
         ErlangTerm value = entries.get(key);
         if (value == null) {
             return fallback;
         }
         List<ErlangTerm> elements = value instanceof ErlangTerm.Sequence list ? list.elements() : List.of(value);
         if (!elements.stream().allMatch(ErlangTerm::isSimple)) {
-            throw new ConfigException(where + ", " + key + ": expected a list of strings");
+            throw new ConfigException(settingName + ", " + key + ": expected a list of strings");
         }
         return elements.stream().map(ErlangTerm::word).toList();
     }
@@ -78,18 +78,18 @@ record TermMap(String where, Map<String, ErlangTerm> entries) {
     @Nullable
     TermMap map(String key) {
         ErlangTerm value = entries.get(key);
-        return value == null ? null : of(where + ", " + key, value);
+        return value == null ? null : of(settingName + ", " + key, value);
     }
 
     /** Its values, which are maps, by their keys. */
-    Map<String, TermMap> maps() {
+    Map<String, TermMap> nestedMaps() {
         Map<String, TermMap> maps = new LinkedHashMap<>();
-        entries.forEach((key, value) -> maps.put(key, of(where + ", " + key, value)));
+        entries.forEach((key, value) -> maps.put(key, of(settingName + ", " + key, value)));
         return maps;
     }
 
     @Override
     public String toString() {
-        return where;
+        return settingName;
     }
 }

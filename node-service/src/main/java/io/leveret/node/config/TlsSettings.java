@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The settings of TLS.
  *
  * @param listeners for AMQP with TLS; empty: only the nodes use TLS
- * @param isForCluster whether links, Raft and the control API use TLS, too
+ * @param isClusterTls whether links, Raft and the control API use TLS, too
  * @param isRequired whether this node refuses to call a control API without TLS
  */
 public record TlsSettings(
@@ -29,7 +29,7 @@ public record TlsSettings(
         ClientCertificates clientCertificates,
         UserNameSource loginFrom,
         List<String> versions,
-        boolean isForCluster,
+        boolean isClusterTls,
         boolean isRequired) {
 
     private static final String PORT = "LEVERET_TLS_PORT";
@@ -38,14 +38,14 @@ public record TlsSettings(
     private static final String KEYSTORE = "LEVERET_TLS_KEYSTORE";
     private static final String PASSWORD = "LEVERET_TLS_PASSWORD";
     private static final String CA = "LEVERET_TLS_CA";
-    private static final String VERIFY = "LEVERET_TLS_VERIFY_PEER";
-    private static final String NEED = "LEVERET_TLS_FAIL_IF_NO_PEER_CERT";
+    private static final String VERIFY_PEER = "LEVERET_TLS_VERIFY_PEER";
+    private static final String FAIL_IF_NO_PEER_CERT = "LEVERET_TLS_FAIL_IF_NO_PEER_CERT";
     private static final String LOGIN_FROM = "LEVERET_TLS_LOGIN_FROM";
     private static final String CLUSTER = "LEVERET_TLS_CLUSTER";
     private static final String REQUIRE = PlainNodeException.SETTING;
     private static final String VERSIONS = "LEVERET_TLS_VERSIONS";
-    private static final List<String> FURTHER =
-            List.of(PORT, KEY, PASSWORD, CA, VERIFY, NEED, LOGIN_FROM, CLUSTER, VERSIONS);
+    private static final List<String> DEPENDENT_VARIABLES =
+            List.of(PORT, KEY, PASSWORD, CA, VERIFY_PEER, FAIL_IF_NO_PEER_CERT, LOGIN_FROM, CLUSTER, VERSIONS);
 
     /** Null when TLS is not configured. @throws ConfigException when the settings contradict each other */
     static @Nullable TlsSettings read(EnvironmentSettings settings) {
@@ -56,8 +56,8 @@ public record TlsSettings(
         Path keyStore = path(settings, KEYSTORE);
         Path chain = certificate == null ? keyStore : certificate;
         if (chain == null) {
-            FURTHER.stream()
-                    .filter(name -> settings.given(name) != null)
+            DEPENDENT_VARIABLES.stream()
+                    .filter(name -> settings.optional(name) != null)
                     .findFirst()
                     .ifPresent(name -> {
                         throw new ConfigException(name + " has no effect without " + CERTIFICATE + " or " + KEYSTORE);
@@ -71,79 +71,80 @@ public record TlsSettings(
         if (keyStore != null && key != null) {
             throw new ConfigException(KEYSTORE + " and " + KEY + " are mutually exclusive");
         }
-        Path authorities = path(settings, CA);
-        boolean isVerified = settings.flag(VERIFY);
-        if ((isVerified || settings.flag(CLUSTER)) != (authorities != null)) {
-            throw new ConfigException(CA + " must be set if, and only if, " + VERIFY + "=true or " + CLUSTER + "=true");
+        Path caFile = path(settings, CA);
+        boolean verifyPeer = settings.flag(VERIFY_PEER);
+        if ((verifyPeer || settings.flag(CLUSTER)) != (caFile != null)) {
+            throw new ConfigException(
+                    CA + " must be set if, and only if, " + VERIFY_PEER + "=true or " + CLUSTER + "=true");
         }
-        if (settings.flag(NEED) && !isVerified) {
-            throw new ConfigException(NEED + "=true has no effect without " + VERIFY + "=true");
+        if (settings.flag(FAIL_IF_NO_PEER_CERT) && !verifyPeer) {
+            throw new ConfigException(FAIL_IF_NO_PEER_CERT + "=true has no effect without " + VERIFY_PEER + "=true");
         }
         return new TlsSettings(
                 settings.listeners(PORT, 5_671),
-                new TlsFiles(chain, key, settings.given(PASSWORD), authorities),
-                clientCertificates(isVerified, settings.flag(NEED)),
-                loginFrom(settings.text(LOGIN_FROM, "distinguished_name")),
+                new TlsFiles(chain, key, settings.optional(PASSWORD), caFile),
+                clientCertificates(verifyPeer, settings.flag(FAIL_IF_NO_PEER_CERT)),
+                loginFrom(settings.string(LOGIN_FROM, "distinguished_name")),
                 versions(settings, VERSIONS),
                 settings.flag(CLUSTER),
                 settings.flag(REQUIRE));
     }
 
     static boolean hasCertificate(EnvironmentSettings settings) {
-        return settings.given(CERTIFICATE) != null || settings.given(KEYSTORE) != null;
+        return settings.optional(CERTIFICATE) != null || settings.optional(KEYSTORE) != null;
     }
 
     /** Java matches no certificate with a host name that has an underscore, so such nodes would never meet. */
     static void checkHosts(EnvironmentSettings settings, List<MemberAddress> members) {
-        for (MemberAddress each : members) {
-            if (each.host().contains("_") && settings.flag(CLUSTER)) {
+        for (MemberAddress address : members) {
+            if (address.host().contains("_") && settings.flag(CLUSTER)) {
                 throw new ConfigException(
-                        CLUSTER + ": a certificate cannot name the host " + each.host()
+                        CLUSTER + ": a certificate cannot name the host " + address.host()
                                 + ", because it has an underscore. Give the nodes other host names, or addresses, in LEVERET_INITIAL_MEMBERS");
             }
         }
     }
 
-    static ClientCertificates clientCertificates(boolean isVerified, boolean isNeeded) {
-        if (!isVerified) {
-            return ClientCertificates.NOT_ASKED;
+    static ClientCertificates clientCertificates(boolean verifyPeer, boolean failIfNoPeerCert) {
+        if (!verifyPeer) {
+            return ClientCertificates.NONE;
         }
-        return isNeeded ? ClientCertificates.NEEDED : ClientCertificates.WANTED;
+        return failIfNoPeerCert ? ClientCertificates.REQUIRED : ClientCertificates.OPTIONAL;
     }
 
     /** For listeners with these settings. */
-    TlsConfig on(List<InetSocketAddress> addresses, TlsMaterial material, Executor handshakes) {
-        return new TlsConfig(addresses, material::context, clientCertificates, loginFrom, versions, handshakes);
+    TlsConfig listenerConfig(List<InetSocketAddress> addresses, TlsMaterial material, Executor handshakeExecutor) {
+        return new TlsConfig(addresses, material::context, clientCertificates, loginFrom, versions, handshakeExecutor);
     }
 
     /** The versions of TLS that this variable allows. */
     static List<String> versions(EnvironmentSettings settings, String name) {
-        return settings.words(name, String.join(",", TlsProtocols.VERSIONS)).stream()
-                .map(word -> version(name, word))
+        return settings.list(name, String.join(",", TlsProtocols.VERSIONS)).stream()
+                .map(value -> parseVersion(name, value))
                 .toList();
     }
 
-    private static String version(String name, String word) {
+    private static String parseVersion(String name, String value) {
         return TlsProtocols.VERSIONS.stream()
-                .filter(word::equalsIgnoreCase)
+                .filter(value::equalsIgnoreCase)
                 .findFirst()
                 .orElseThrow(() ->
-                        new ConfigException(name + ": " + Values.invalid("TLS version", word, "TLSv1.3 or TLSv1.2")));
+                        new ConfigException(name + ": " + Values.invalid("TLS version", value, "TLSv1.3 or TLSv1.2")));
     }
 
-    private static UserNameSource loginFrom(String word) {
-        for (UserNameSource each : UserNameSource.values()) {
-            if (each.name().toLowerCase(Locale.ROOT).equals(word)) {
-                return each;
+    private static UserNameSource loginFrom(String value) {
+        for (UserNameSource source : UserNameSource.values()) {
+            if (source.name().toLowerCase(Locale.ROOT).equals(value)) {
+                return source;
             }
         }
         throw new ConfigException(
-                LOGIN_FROM + ": " + Values.invalid("value", word, "distinguished_name or common_name"));
+                LOGIN_FROM + ": " + Values.invalid("value", value, "distinguished_name or common_name"));
     }
 
     private static @Nullable Path path(EnvironmentSettings settings, String name) {
-        String given = settings.given(name);
-        return given == null ? null : Path.of(given).toAbsolutePath();
+        String value = settings.optional(name);
+        return value == null ? null : Path.of(value).toAbsolutePath();
     }
 
     @Override

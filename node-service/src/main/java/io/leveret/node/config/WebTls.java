@@ -11,19 +11,19 @@ final class WebTls {
     /**
      * Verifies servers by default. It reads the files once, so that a wrong path stops the start and not the first login.
      *
-     * @param where names the settings in the exception
+     * @param settingName names the settings in the exception
      */
-    static ClientTls checked(String where, Map<String, String> options) {
+    static ClientTls loadAndValidate(String settingName, Map<String, String> options) {
         try {
             ClientTls tls = ClientTls.of(options, true);
             if (tls.authorities() != null || tls.certificate() != null) {
-                tls.context();
+                tls.createContext();
             }
             return tls;
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(where + " " + e.getMessage());
+            throw new ConfigException(settingName + " " + e.getMessage());
         } catch (SSLException e) {
-            throw new ConfigException(where + ": " + e.getMessage());
+            throw new ConfigException(settingName + ": " + e.getMessage());
         }
     }
 }

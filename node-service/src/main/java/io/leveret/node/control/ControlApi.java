@@ -60,7 +60,7 @@ import java.util.HexFormat;
 /** Builds the control API. */
 public final class ControlApi {
 
-    private static final int RECEIVER_BYTES = 8;
+    private static final int RECEIVER_ID_BYTES = 8;
 
     private ControlApi() {}
 
@@ -71,14 +71,14 @@ public final class ControlApi {
         PeerControlClient peers = new PeerControlClient(signature, clock, randomness, tls.isRequired());
         Tickets tickets = new Tickets(secret, randomness);
         ResourceContext resources = new ResourceContext(node, peers, tickets);
-        byte[] name = new byte[RECEIVER_BYTES];
-        randomness.fill(name);
-        RequestGuard guard = new RequestGuard(signature, clock, HexFormat.of().formatHex(name), tls);
-        MessagePool withoutBroker = new MessagePool(HeapBudget.MESSAGES::bytes);
+        byte[] receiverId = new byte[RECEIVER_ID_BYTES];
+        randomness.fill(receiverId);
+        RequestGuard guard = new RequestGuard(signature, clock, HexFormat.of().formatHex(receiverId), tls);
+        MessagePool fallbackPool = new MessagePool(HeapBudget.MESSAGES::bytes);
         Routes routes = routes(resources, new PortCheck(node, peers, tls), clock);
-        return new ControlServlet(guard, tickets, RouteAuditor.of(routes, resources), () -> {
-            ControlContext scope = node.scope();
-            return scope == null ? withoutBroker : scope.memory();
+        return new ControlServlet(guard, tickets, RouteAuditor.wrap(routes, resources), () -> {
+            ControlContext context = node.context();
+            return context == null ? fallbackPool : context.memory();
         });
     }
 

@@ -32,35 +32,35 @@ public final class ReadinessMonitor implements AutoCloseable {
     private final Worker worker;
     private volatile boolean hasBetterAlternative;
 
-    public ReadinessMonitor(NodeControl node, PeerControlClient peers, FaultHandler faults) {
+    public ReadinessMonitor(NodeControl node, PeerControlClient peers, FaultHandler faultHandler) {
         this.node = node;
         this.peers = peers;
-        this.worker = Worker.start("readiness", this::poll, faults);
+        this.worker = Worker.start("readiness", this::poll, faultHandler);
     }
 
     /** Never blocks. */
     public boolean isReady() {
-        ControlContext scope = node.scope();
-        return scope != null && scope.peerLinks().reachesMajority() && !hasBetterAlternative;
+        ControlContext context = node.context();
+        return context != null && context.peerLinks().reachesMajority() && !hasBetterAlternative;
     }
 
     private long poll() {
-        ControlContext scope = node.scope();
-        if (scope == null || scope.peerLinks().broken().isEmpty()) {
+        ControlContext context = node.context();
+        if (context == null || context.peerLinks().brokenPeers().isEmpty()) {
             rule.reset();
-        } else if (hasBetterAlternative || scope.peerLinks().areClientsAffected()) {
-            Throwable failure = FaultIsolation.faultOf(() -> compareWithPeers(scope));
+        } else if (hasBetterAlternative || context.peerLinks().hasAffectedClients()) {
+            Throwable failure = FaultIsolation.runCatching(() -> compareWithPeers(context));
             if (failure != null) {
                 LOG.debug("cannot read the links of the other nodes", failure);
                 rule.reset();
             }
         }
         NodeName alternative = rule.alternative();
-        if (scope != null && alternative != null && !hasBetterAlternative) {
+        if (context != null && alternative != null && !hasBetterAlternative) {
             LOG.warn(
                     "this node reports itself as not ready: its clients use queues on {}, to which its link is broken."
                             + " Clients should connect to {}. Run cluster_status, and repair the network",
-                    scope.peerLinks().broken(),
+                    context.peerLinks().brokenPeers(),
                     alternative);
         } else if (alternative == null && hasBetterAlternative) {
             LOG.info("broken links no longer affect this node's readiness: no other node reaches more queue leaders");
@@ -69,19 +69,19 @@ public final class ReadinessMonitor implements AutoCloseable {
         return POLL_NANOS;
     }
 
-    private void compareWithPeers(ControlContext scope) {
-        ClusterImage image = scope.store().cluster();
-        ConnectivityReader reader = new ConnectivityReader(new ClusterView(scope, peers), image);
+    private void compareWithPeers(ControlContext context) {
+        ClusterImage image = context.store().cluster();
+        ConnectivityReader reader = new ConnectivityReader(new ClusterView(context, peers), image);
         List<NodeReport> reports = reader.reports();
         rule.update(
-                scope.store().localNode(),
+                context.store().localNode(),
                 image,
-                reader.from(reports),
+                reader.fromReports(reports),
                 reports.stream()
                         .filter(ReadinessMonitor::acceptsClients)
                         .map(report -> new NodeName(report.node()))
                         .toList(),
-                scope.peerLinks().areClientsAffected());
+                context.peerLinks().hasAffectedClients());
     }
 
     private static boolean acceptsClients(NodeReport report) {

@@ -23,73 +23,76 @@ import org.jspecify.annotations.Nullable;
  * The node that owns the replication link of a vhost runs its {@link PairMonitor}. Any thread.
  */
 public final class ClusterPairManager implements MetadataListener, AutoCloseable {
-    private final LinkServices node;
-    private final LinkServer replication;
+    private final LinkServices services;
+    private final LinkServer linkServer;
     private final ReplicationLinks links;
-    private final RemoteClusterStatusCache sightings = new RemoteClusterStatusCache();
+    private final RemoteClusterStatusCache statusCache = new RemoteClusterStatusCache();
     private final PairServer server;
-    private final Map<VhostName, PairMonitor> watches = new HashMap<>();
+    private final Map<VhostName, PairMonitor> monitors = new HashMap<>();
     private boolean isServing;
 
-    public ClusterPairManager(LinkServices node, LinkServer replication, ReplicationLinks links) {
-        this.node = node;
-        this.replication = replication;
+    public ClusterPairManager(LinkServices services, LinkServer linkServer, ReplicationLinks links) {
+        this.services = services;
+        this.linkServer = linkServer;
         this.links = links;
-        this.server = new PairServer(node, sightings);
+        this.server = new PairServer(services, statusCache);
     }
 
     /** Called when this node serves clients. */
     public synchronized void start() {
         isServing = true;
-        node.store().addListener(this);
-        arrange();
+        services.store().addListener(this);
+        reconcile();
     }
 
     @Override
-    public void changed(ClusterDelta delta, ClusterImage image) {
+    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         if (delta.isReload()
                 || delta.definitions().hasParameters()
                 || !delta.definitions().vhostsDeleted().isEmpty()
                 || !delta.nodes().isEmpty()) {
-            arrange();
+            reconcile();
         }
     }
 
-    private synchronized void arrange() {
-        ClusterImage image = node.store().cluster();
+    private synchronized void reconcile() {
+        ClusterImage image = services.store().cluster();
         DefinitionsImage definitions = image.definitions();
-        sightings.forgetUnless(each ->
-                definitions.vhost(each) != null && definitions.role(each) != VhostReplicationState.Role.PASSIVE);
-        Set<VhostName> mine = definitions.internal().replications().keySet().stream()
-                .filter(each -> isServing && node.store().localNode().equals(ReplicationLinks.owner(image, each)))
+        statusCache.retainVhosts(vhost ->
+                definitions.vhost(vhost) != null && definitions.role(vhost) != VhostReplicationState.Role.PASSIVE);
+        Set<VhostName> ownedVhosts = definitions.internal().replications().keySet().stream()
+                .filter(vhost -> isServing && services.store().localNode().equals(ReplicationLinks.owner(image, vhost)))
                 .collect(Collectors.toSet());
-        for (VhostName vhost : Set.copyOf(watches.keySet())) {
-            if (!mine.remove(vhost)) {
-                Objects.requireNonNull(watches.remove(vhost)).stop();
+        for (VhostName vhost : Set.copyOf(monitors.keySet())) {
+            if (!ownedVhosts.remove(vhost)) {
+                Objects.requireNonNull(monitors.remove(vhost)).stop();
             }
         }
-        for (VhostName vhost : mine) {
-            PairMonitor watch = new PairMonitor(new LocalVhost(node, vhost), sightings, () -> {
-                StandbyView view = links.here(vhost);
+        for (VhostName vhost : ownedVhosts) {
+            PairMonitor monitor = new PairMonitor(new LocalVhost(services, vhost), statusCache, () -> {
+                StandbyView view = links.localStatus(vhost);
                 return view == null ? null : view.link();
             });
-            watches.put(vhost, watch);
-            watch.start();
+            monitors.put(vhost, monitor);
+            monitor.start();
         }
     }
 
     /** Answers any request of another cluster. The stage does not fail: a refusal is an answer. */
-    public CompletionStage<byte[]> answer(VhostName vhost, byte[] request) {
-        if (PairRequest.isOne(request)) {
-            return server.answer(vhost, request);
-        } else if (isPollOfFirstRelease(request)) {
-            sightings.note(vhost, RemoteClusterStatusCache.UNNAMED, node.clock().nanoTime());
+    public CompletionStage<byte[]> handle(VhostName vhost, byte[] request) {
+        if (PairRequest.isPairRequest(request)) {
+            return server.handle(vhost, request);
+        } else if (isLegacyPoll(request)) {
+            statusCache.put(
+                    vhost,
+                    RemoteClusterStatusCache.UNNAMED_FOLLOWER,
+                    services.clock().nanoTime());
         }
-        return replication.answer(vhost, request);
+        return linkServer.handle(vhost, request);
     }
 
     /** Version 1, type 3, and a digest, which the one poll of {@code standby follow} lacks. */
-    private static boolean isPollOfFirstRelease(byte[] request) {
+    private static boolean isLegacyPoll(byte[] request) {
         return request.length > 2 + Long.BYTES
                 && request[0] == 1
                 && request[1] == 3
@@ -97,13 +100,13 @@ public final class ClusterPairManager implements MetadataListener, AutoCloseable
     }
 
     /** What this node has heard of other clusters. */
-    public List<RemoteClusterStatus> sightings() {
-        return sightings.all(node.clock().nanoTime());
+    public List<RemoteClusterStatus> remoteStatuses() {
+        return statusCache.list(services.clock().nanoTime());
     }
 
     /** Deletes the URIs of the other cluster from an active vhost, which then no longer connects to it. It blocks. */
-    public void forget(VhostName vhost) throws LinkException {
-        new LocalVhost(node, vhost).change((current, image) -> {
+    public void removeRemoteUris(VhostName vhost) throws LinkException {
+        new LocalVhost(services, vhost).updateState((current, image) -> {
             if (current.role() != VhostReplicationState.Role.ACTIVE) {
                 throw new LinkException("vhost '" + vhost + "' is not active here. Run 'standby promote' first");
             }
@@ -120,15 +123,15 @@ public final class ClusterPairManager implements MetadataListener, AutoCloseable
      */
     public VerificationView verify(VhostName vhost, @Nullable String queue, @Nullable String cursor, Runnable pause)
             throws LinkException {
-        try (VerificationContext sites = VerificationContext.connect(new LocalVhost(node, vhost), links, pause)) {
-            return new CopyVerifier(sites, queue).step(cursor);
+        try (VerificationContext context = VerificationContext.connect(new LocalVhost(services, vhost), links, pause)) {
+            return new CopyVerifier(context, queue).step(cursor);
         }
     }
 
     @Override
     public synchronized void close() {
         isServing = false;
-        arrange();
+        reconcile();
         server.close();
     }
 }

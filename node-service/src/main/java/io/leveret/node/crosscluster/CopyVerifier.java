@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One step of {@code standby verify}: see docs/internals/replication.md, "Verification". It reads checksums for about a second,
  * and then settles its suspects, so that the cursor is all that the next step needs. Pure; one thread. Bound: a page of names,
- * two pages of checksums, and {@link #SUSPECTS_MAX} ids beyond those.
+ * two pages of checksums, and {@link #MAX_SUSPECTS} ids beyond those.
  */
 final class CopyVerifier {
-    /** With a page of each side on top, a recheck stays below {@link PairRequest#RUNS_MAX}. */
-    private static final int SUSPECTS_MAX = 4096;
+    /** With a page of each side on top, a recheck stays below {@link PairRequest#MAX_ID_RANGES}. */
+    private static final int MAX_SUSPECTS = 4096;
 
     private static final long READ_MILLIS = 1_000;
 
@@ -28,7 +28,7 @@ final class CopyVerifier {
     private static final long CATCH_UP_MILLIS = 7_000;
 
     /** After one look, a settlement that a failover undoes, or a queue that is declared again, could pass for a difference. */
-    private static final int LOOKS = 2;
+    private static final int RECHECKS = 2;
 
     /** The two clusters. The calls block. */
     interface Clusters {
@@ -38,12 +38,12 @@ final class CopyVerifier {
         /** The next names of the queues of either cluster, in their order. */
         List<String> queuesAfter(String name) throws LinkException;
 
-        QueueCopyResponse askPassive(String queue, IdRangeSet ids) throws LinkException;
+        QueueCopyResponse queryPassive(String queue, IdRangeSet ids) throws LinkException;
 
-        QueueCopyResponse askActive(String queue, IdRangeSet ids) throws LinkException;
+        QueueCopyResponse queryActive(String queue, IdRangeSet ids) throws LinkException;
 
         /** What the status of the link says now of each queue. */
-        Function<String, LinkProgress> copied() throws LinkException;
+        Function<String, LinkProgress> linkProgress() throws LinkException;
 
         long nowMillis();
 
@@ -53,108 +53,109 @@ final class CopyVerifier {
     /** @param untilMillis the link claims to have copied all changes before this time; 0: the copy is not complete */
     record LinkProgress(long untilMillis, @Nullable String reason) {}
 
-    private final Clusters sites;
-    private final @Nullable String only;
-    private long retriedMillis;
+    private final Clusters clusters;
+    private final @Nullable String queueFilter;
+    private long retryMillisSpent;
 
-    /** @param only null for all queues */
-    CopyVerifier(Clusters sites, @Nullable String only) {
-        this.sites = sites;
-        this.only = only;
+    /** @param queueFilter null for all queues */
+    CopyVerifier(Clusters clusters, @Nullable String queueFilter) {
+        this.clusters = clusters;
+        this.queueFilter = queueFilter;
     }
 
     /** @param cursor from the last step; null at first */
     VerificationView step(@Nullable String cursor) throws LinkException {
-        QueueComparison last = cursor == null ? null : QueueComparison.ofCursor(cursor);
+        QueueComparison last = cursor == null ? null : QueueComparison.fromCursor(cursor);
         List<QueueComparison> checks = new ArrayList<>();
-        if (last != null && !last.isRead()) {
+        if (last != null && !last.isFullyRead()) {
             checks.add(last);
         }
         Iterator<String> names = namesAfter(last).iterator();
-        boolean isOver = checks.isEmpty() && !names.hasNext();
-        long begin = sites.nowMillis();
+        boolean isFinished = checks.isEmpty() && !names.hasNext();
+        long startMillis = clusters.nowMillis();
         long suspects = 0;
-        while (!isOver) {
-            if (last == null || last.isRead()) {
+        while (!isFinished) {
+            if (last == null || last.isFullyRead()) {
                 if (!names.hasNext()) {
-                    isOver = namesAfter(last).isEmpty();
+                    isFinished = namesAfter(last).isEmpty();
                     break;
                 }
                 last = new QueueComparison(names.next());
                 checks.add(last);
             }
             suspects += last.readNext(this::read);
-            if (suspects > SUSPECTS_MAX || sites.nowMillis() - begin - retriedMillis > READ_MILLIS) {
+            if (suspects > MAX_SUSPECTS || clusters.nowMillis() - startMillis - retryMillisSpent > READ_MILLIS) {
                 break;
             }
         }
-        settle(checks);
+        resolveSuspects(checks);
         return new VerificationView(
                 checks.stream()
-                        .filter(QueueComparison::isRead)
-                        .map(QueueComparison::view)
+                        .filter(QueueComparison::isFullyRead)
+                        .map(QueueComparison::toView)
                         .toList(),
-                last == null || last.isRead() ? null : last.view(),
-                only == null ? sites.queueCount() : 1,
-                isOver || last == null ? null : last.cursor());
+                last == null || last.isFullyRead() ? null : last.toView(),
+                queueFilter == null ? clusters.queueCount() : 1,
+                isFinished || last == null ? null : last.toCursor());
     }
 
     private List<String> namesAfter(@Nullable QueueComparison last) throws LinkException {
-        if (only != null) {
-            return last == null ? List.of(only) : List.of();
+        if (queueFilter != null) {
+            return last == null ? List.of(queueFilter) : List.of();
         }
-        return sites.queuesAfter(last == null ? "" : last.name);
+        return clusters.queuesAfter(last == null ? "" : last.name);
     }
 
     /** The passive side comes first: what it has then was committed before the active side is asked. */
     private QueueComparison.PagePair read(String queue, IdRangeSet ids) throws LinkException {
         while (true) {
-            long begin = sites.nowMillis();
-            QueueCopyResponse here = sites.askPassive(queue, ids);
+            long startMillis = clusters.nowMillis();
+            QueueCopyResponse passiveResponse = clusters.queryPassive(queue, ids);
             QueueComparison.PagePair pages = new QueueComparison.PagePair(
-                    here,
-                    here instanceof QueueCopyResponse.Checksums page
-                            ? sites.askActive(queue, ids.within(MessageId.ZERO, page.to()))
-                            : here);
-            if (pages.there() instanceof QueueCopyResponse.Checksums || retriedMillis >= RETRY_MILLIS) {
+                    passiveResponse,
+                    passiveResponse instanceof QueueCopyResponse.Checksums page
+                            ? clusters.queryActive(queue, ids.within(MessageId.ZERO, page.to()))
+                            : passiveResponse);
+            if (pages.active() instanceof QueueCopyResponse.Checksums || retryMillisSpent >= RETRY_MILLIS) {
                 return pages;
             }
-            sites.pause();
-            retriedMillis += Math.max(1, sites.nowMillis() - begin);
+            clusters.pause();
+            retryMillisSpent += Math.max(1, clusters.nowMillis() - startMillis);
         }
     }
 
     /** A suspect is a difference only if it stays although the link claims to have caught up. */
-    private void settle(List<QueueComparison> checks) throws LinkException {
-        long deadline = sites.nowMillis() + CATCH_UP_MILLIS - retriedMillis;
-        for (int look = 0; look < LOOKS; look++) {
-            List<QueueComparison> open =
+    private void resolveSuspects(List<QueueComparison> checks) throws LinkException {
+        long deadline = clusters.nowMillis() + CATCH_UP_MILLIS - retryMillisSpent;
+        for (int attempt = 0; attempt < RECHECKS; attempt++) {
+            List<QueueComparison> unresolved =
                     checks.stream().filter(QueueComparison::hasSuspects).toList();
-            if (open.isEmpty()) {
+            if (unresolved.isEmpty()) {
                 return;
             }
-            long seen = sites.nowMillis();
-            Function<String, LinkProgress> copied = sites.copied();
-            while (sites.nowMillis() < deadline && isAnyCatchingUp(open, copied, seen)) {
-                sites.pause();
-                copied = sites.copied();
+            long readAtMillis = clusters.nowMillis();
+            Function<String, LinkProgress> progressByQueue = clusters.linkProgress();
+            while (clusters.nowMillis() < deadline && isAnyCatchingUp(unresolved, progressByQueue, readAtMillis)) {
+                clusters.pause();
+                progressByQueue = clusters.linkProgress();
             }
-            for (QueueComparison each : open) {
-                LinkProgress claim = copied.apply(each.name);
-                each.recheck(this::read);
-                if (claim.untilMillis() <= seen) {
-                    each.giveUp(Objects.requireNonNullElse(claim.reason(), "the replication lag is too high"));
+            for (QueueComparison comparison : unresolved) {
+                LinkProgress progress = progressByQueue.apply(comparison.name);
+                comparison.recheck(this::read);
+                if (progress.untilMillis() <= readAtMillis) {
+                    comparison.markBehind(
+                            Objects.requireNonNullElse(progress.reason(), "the replication lag is too high"));
                 }
             }
         }
-        checks.forEach(QueueComparison::confirm);
+        checks.forEach(QueueComparison::confirmSuspects);
     }
 
     /** No time is spent on a copy that is far behind. */
     private static boolean isAnyCatchingUp(
-            List<QueueComparison> open, Function<String, LinkProgress> copied, long seen) {
-        return open.stream()
-                .mapToLong(each -> copied.apply(each.name).untilMillis())
-                .anyMatch(until -> until <= seen && until > seen - CATCH_UP_MILLIS);
+            List<QueueComparison> unresolved, Function<String, LinkProgress> progressByQueue, long readAtMillis) {
+        return unresolved.stream()
+                .mapToLong(comparison -> progressByQueue.apply(comparison.name).untilMillis())
+                .anyMatch(until -> until <= readAtMillis && until > readAtMillis - CATCH_UP_MILLIS);
     }
 }

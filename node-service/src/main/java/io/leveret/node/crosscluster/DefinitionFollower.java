@@ -39,24 +39,24 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     }
 
     private final LocalVhost local;
-    private final QueueDeletionTracker evidence;
-    private final UserNameStore stored;
+    private final QueueDeletionTracker deletionTracker;
+    private final UserNameStore userNameStore;
     private final PolicyMatcherCache policies = new PolicyMatcherCache(warning -> {});
     private @Nullable DefinitionsSnapshot snapshot;
-    private VhostDefinitions wanted;
-    private Set<String> queues = Set.of();
-    private Set<String> queuesHere;
+    private VhostDefinitions desired;
+    private Set<String> activeQueues = Set.of();
+    private Set<String> localQueues;
 
     /** What this vhost has too much. */
     private List<DefinitionChange> removals = List.of();
 
-    /** Those of them, encoded, that were known in the round {@link #heardAt}. They are made together. */
-    private final Set<ByteBuffer> heard = new HashSet<>();
+    /** Those of them, encoded, that were known in the round {@link #removalBatchMillis}. They are made together. */
+    private final Set<ByteBuffer> removalBatch = new HashSet<>();
 
-    private long heardAt;
-    private long untilMillis;
-    private Set<String> doomed = Set.of();
-    private Set<String> blocked = Set.of();
+    private long removalBatchMillis;
+    private long syncedUntilMillis;
+    private Set<String> queuesToDelete = Set.of();
+    private Set<String> blockedQueues = Set.of();
 
     /** The active cluster's users as they were copied last. Two links may bring one user, and must not undo each other for ever. */
     private DefinitionsImage copiedUsers = DefinitionsImage.EMPTY;
@@ -64,19 +64,19 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     private Set<UserName> copiedNames = Set.of();
 
     /** The local image that needs no change, or whose changes were refused. */
-    private @Nullable DefinitionsImage checked;
+    private @Nullable DefinitionsImage checkedImage;
 
     private long checkedAtNanos;
     private @Nullable String additionRefusal;
     private @Nullable String removalRefusal;
     private long removedAtNanos;
 
-    DefinitionFollower(LocalVhost local, QueueDeletionTracker evidence, UserNameStore stored) {
+    DefinitionFollower(LocalVhost local, QueueDeletionTracker deletionTracker, UserNameStore userNameStore) {
         this.local = local;
-        this.evidence = evidence;
-        this.stored = stored;
-        this.wanted = new VhostDefinitions(DefinitionsImage.EMPTY, local.name());
-        this.queuesHere = new VhostDefinitions(here(), local.name()).queues();
+        this.deletionTracker = deletionTracker;
+        this.userNameStore = userNameStore;
+        this.desired = new VhostDefinitions(DefinitionsImage.EMPTY, local.name());
+        this.localQueues = new VhostDefinitions(localImage(), local.name()).queues();
     }
 
     long digest() {
@@ -85,206 +85,213 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
 
     @Override
     public Set<String> queues() {
-        return queues;
+        return activeQueues;
     }
 
     /** Those of the passive vhost. */
-    Set<String> queuesHere() {
-        return queuesHere;
+    Set<String> localQueues() {
+        return localQueues;
     }
 
     @Override
     public boolean isBlocked(String queue) {
-        return blocked.contains(queue);
+        return blockedQueues.contains(queue);
     }
 
     @Override
     public boolean isDeadLettering(String name) {
-        QueueDefinition queue = here().queue(new QueueName(local.name(), name));
+        QueueDefinition queue = localImage().queue(new QueueName(local.name(), name));
         return queue != null
                 && (queue.arguments().containsKey("x-dead-letter-exchange")
-                        || policies.forQueue(here(), queue).text("dead-letter-exchange") != null);
+                        || policies.forQueue(localImage(), queue).stringValue("dead-letter-exchange") != null);
     }
 
     @Override
     public boolean isDeletingDeadLetterSource() {
-        return doomed.stream().anyMatch(this::isDeadLettering);
+        return queuesToDelete.stream().anyMatch(this::isDeadLettering);
     }
 
     /** Why a definition cannot follow. An addition may only be waiting for a removal. */
     @Nullable
-    String fault() {
+    String error() {
         String refusal = removals.isEmpty() ? additionRefusal : removalRefusal;
         return refusal == null ? null : "definition sync failed: " + refusal;
     }
 
     /** Takes the answer to a poll. */
-    void follow(LinkResponse answer) throws LinkException {
-        SnapshotPatch patch = answer.changes().patch();
-        DefinitionsSnapshot changed =
-                patch != null && snapshot != null ? patch.applyTo(snapshot) : answer.definitions();
-        if (changed != null) {
-            snapshot = changed;
-            wanted = VhostDefinitions.of(changed, local.name());
-            queues = wanted.queues();
+    void applyResponse(LinkResponse response) throws LinkException {
+        SnapshotPatch patch = response.changes().patch();
+        DefinitionsSnapshot newSnapshot =
+                patch != null && snapshot != null ? patch.applyTo(snapshot) : response.definitions();
+        if (newSnapshot != null) {
+            snapshot = newSnapshot;
+            desired = VhostDefinitions.of(newSnapshot, local.name());
+            activeQueues = desired.queues();
         }
-        if (changed != null || here() != checked || (additionRefusal != null && isLongAgo(checkedAtNanos))) {
-            add();
+        if (newSnapshot != null
+                || localImage() != checkedImage
+                || (additionRefusal != null && isRetryDue(checkedAtNanos))) {
+            applyAdditions();
         }
     }
 
-    private boolean isLongAgo(long nanos) {
-        return local.node().clock().nanoTime() - nanos >= RETRY_NANOS;
+    private boolean isRetryDue(long nanos) {
+        return local.services().clock().nanoTime() - nanos >= RETRY_NANOS;
     }
 
-    private void add() throws LinkException {
-        checked = here();
-        checkedAtNanos = local.node().clock().nanoTime();
-        Set<UserName> users = followedUsers();
-        Map<Boolean, List<DefinitionChange>> byAccess = wanted.removals(here(), users).stream()
-                .collect(Collectors.partitioningBy(each -> each instanceof DefinitionChange.DeletePermission
-                        || each instanceof DefinitionChange.DeleteTopicPermission));
+    private void applyAdditions() throws LinkException {
+        checkedImage = localImage();
+        checkedAtNanos = local.services().clock().nanoTime();
+        Set<UserName> users = updateReplicatedUsers();
+        Map<Boolean, List<DefinitionChange>> removalsByIsPermission = desired.removals(localImage(), users).stream()
+                .collect(Collectors.partitioningBy(change -> change instanceof DefinitionChange.DeletePermission
+                        || change instanceof DefinitionChange.DeleteTopicPermission));
         additionRefusal = Stream.of(
-                        local.define(userChanges(users)),
-                        local.define(byAccess.getOrDefault(true, List.of())),
-                        local.define(additions(users)),
-                        local.define(userDeletions(users)))
+                        local.applyDefinitions(userChanges(users)),
+                        local.applyDefinitions(removalsByIsPermission.getOrDefault(true, List.of())),
+                        local.applyDefinitions(additions(users)),
+                        local.applyDefinitions(userDeletions(users)))
                 .flatMap(Optional::stream)
                 .findFirst()
                 .orElse(null);
-        copiedUsers = wanted.image();
+        copiedUsers = desired.image();
         copiedNames = users;
-        queuesHere = new VhostDefinitions(here(), local.name()).queues();
-        removals = byAccess.getOrDefault(false, List.of());
-        heard.retainAll(removals.stream().map(VhostDefinitions::encoded).collect(Collectors.toSet()));
-        doomed = deletedBy(removals, here());
-        blocked = queues.stream()
-                .filter(each -> !removals.isEmpty() && (doomed.contains(each) || !queuesHere.contains(each)))
+        localQueues = new VhostDefinitions(localImage(), local.name()).queues();
+        removals = removalsByIsPermission.getOrDefault(false, List.of());
+        removalBatch.retainAll(removals.stream().map(VhostDefinitions::encode).collect(Collectors.toSet()));
+        queuesToDelete = queuesDeletedBy(removals, localImage());
+        blockedQueues = activeQueues.stream()
+                .filter(each -> !removals.isEmpty() && (queuesToDelete.contains(each) || !localQueues.contains(each)))
                 .collect(Collectors.toSet());
         removalRefusal = removals.isEmpty() ? null : removalRefusal;
     }
 
     /** Nodes of release 1.0.0 would drop the federation name and fail on a grant, so both wait for the flags of this cluster. */
     private List<DefinitionChange> additions(Set<UserName> users) {
-        List<DefinitionChange> additions = new ArrayList<>(wanted.additions(here(), users));
-        FeatureFlags flags = new FeatureFlags(local.node().store().cluster());
+        List<DefinitionChange> additions = new ArrayList<>(desired.additions(localImage(), users));
+        FeatureFlags flags = new FeatureFlags(local.services().store().cluster());
         if (!flags.isEnabled(Feature.EXTERNAL_AUTHORS)) {
-            additions.removeIf(each -> VhostDefinitions.withoutGrant(each) != null);
+            additions.removeIf(change -> VhostDefinitions.withoutGrant(change) != null);
         }
         if (!flags.isEnabled(Feature.STANDBY_VERIFY)) {
-            VhostSettings theirs = wanted.image().vhostSettings(local.name());
-            VhostSettings known = new VhostSettings(theirs.isTraced(), theirs.defaultQueueType());
+            VhostSettings activeSettings = desired.image().vhostSettings(local.name());
+            VhostSettings compatibleSettings =
+                    new VhostSettings(activeSettings.isTraced(), activeSettings.defaultQueueType());
             if (additions.removeIf(DefinitionChange.SetVhostSettings.class::isInstance)
-                    && !known.equals(here().vhostSettings(local.name()))) {
-                additions.add(new DefinitionChange.SetVhostSettings(local.name(), known));
+                    && !compatibleSettings.equals(localImage().vhostSettings(local.name()))) {
+                additions.add(new DefinitionChange.SetVhostSettings(local.name(), compatibleSettings));
             }
         }
         return additions;
     }
 
     @Override
-    public long removalsHeardAt(long now) {
-        if (heard.isEmpty() && (removalRefusal == null || isLongAgo(removedAtNanos))) {
-            removals.forEach(each -> heard.add(VhostDefinitions.encoded(each)));
-            heardAt = now;
+    public long removalsReceivedAt(long now) {
+        if (removalBatch.isEmpty() && (removalRefusal == null || isRetryDue(removedAtNanos))) {
+            removals.forEach(change -> removalBatch.add(VhostDefinitions.encode(change)));
+            removalBatchMillis = now;
         }
-        return heard.isEmpty() ? Long.MAX_VALUE : heardAt;
+        return removalBatch.isEmpty() ? Long.MAX_VALUE : removalBatchMillis;
     }
 
     @Override
-    public void remove() throws LinkException {
+    public void applyRemovals() throws LinkException {
         List<DefinitionChange> due = removals.stream()
-                .filter(each -> heard.contains(VhostDefinitions.encoded(each)))
+                .filter(change -> removalBatch.contains(VhostDefinitions.encode(change)))
                 .toList();
         // What makes way for a new queue of the same name goes first. The rest then waits for that queue, too.
-        List<DefinitionChange> inTheWay = due.stream()
-                .filter(each -> !blocked.isEmpty() && !Collections.disjoint(deletedBy(List.of(each), here()), blocked))
+        List<DefinitionChange> blockingRemovals = due.stream()
+                .filter(change -> !blockedQueues.isEmpty()
+                        && !Collections.disjoint(queuesDeletedBy(List.of(change), localImage()), blockedQueues))
                 .toList();
-        due = inTheWay.isEmpty() ? due : inTheWay;
+        due = blockingRemovals.isEmpty() ? due : blockingRemovals;
         try {
-            for (String queue : deletedBy(due, here())) {
-                if (!evidence.isDeleted(queue)) {
+            for (String queue : queuesDeletedBy(due, localImage())) {
+                if (!deletionTracker.isDeleted(queue)) {
                     local.setAsideFrom(
                             queue,
-                            evidence.keptFrom(queue),
+                            deletionTracker.firstUndeletedId(queue),
                             "the active cluster no longer has their queue, and nothing shows that it was deleted on purpose");
                 }
             }
-            removalRefusal = local.define(due).orElse(null);
+            removalRefusal = local.applyDefinitions(due).orElse(null);
         } catch (LinkException e) {
             removalRefusal = e.getMessage();
         }
-        removedAtNanos = local.node().clock().nanoTime();
-        if (inTheWay.isEmpty() || removalRefusal != null) {
-            heard.clear();
+        removedAtNanos = local.services().clock().nanoTime();
+        if (blockingRemovals.isEmpty() || removalRefusal != null) {
+            removalBatch.clear();
         }
-        add();
-        untilMillis = heard.isEmpty() && removalRefusal == null && additionRefusal == null ? heardAt : untilMillis;
+        applyAdditions();
+        syncedUntilMillis = removalBatch.isEmpty() && removalRefusal == null && additionRefusal == null
+                ? removalBatchMillis
+                : syncedUntilMillis;
     }
 
     @Override
-    public long untilMillis(long now) {
-        untilMillis = removals.isEmpty() && additionRefusal == null ? now : untilMillis;
-        return untilMillis;
+    public long syncedUntilMillis(long now) {
+        syncedUntilMillis = removals.isEmpty() && additionRefusal == null ? now : syncedUntilMillis;
+        return syncedUntilMillis;
     }
 
-    private DefinitionsImage here() {
-        return local.node().store().image();
+    private DefinitionsImage localImage() {
+        return local.services().store().image();
     }
 
-    private Set<UserName> followedUsers() throws LinkException {
-        Set<UserName> users = wanted.users();
-        List<String> before = local.replication().users();
-        before.stream()
+    private Set<UserName> updateReplicatedUsers() throws LinkException {
+        Set<UserName> users = desired.users();
+        List<String> storedNames = local.replication().users();
+        storedNames.stream()
                 .map(UserName::new)
-                .filter(each -> here().user(each) != null)
+                .filter(user -> localImage().user(user) != null)
                 .forEach(users::add);
         List<String> names = users.stream().map(UserName::value).toList();
-        if (!names.equals(before)) {
-            stored.store(names);
+        if (!names.equals(storedNames)) {
+            userNameStore.store(names);
         }
         return users;
     }
 
     private List<DefinitionChange> userChanges(Set<UserName> users) {
         return users.stream()
-                .filter(each -> wanted.image().user(each) != null)
-                .filter(each -> here().user(each) == null
-                        || !copiedNames.contains(each)
-                        || !wanted.ofUser(each, copiedUsers).isEmpty())
-                .flatMap(each -> wanted.ofUser(each, here()).stream())
+                .filter(user -> desired.image().user(user) != null)
+                .filter(user -> localImage().user(user) == null
+                        || !copiedNames.contains(user)
+                        || !desired.userChanges(user, copiedUsers).isEmpty())
+                .flatMap(user -> desired.userChanges(user, localImage()).stream())
                 .toList();
     }
 
     /** A user with permissions in another vhost here stays for that one. */
     private List<DefinitionChange> userDeletions(Set<UserName> users) {
-        DefinitionsImage image = here();
+        DefinitionsImage image = localImage();
         return users.stream()
-                .filter(each -> wanted.image().user(each) == null)
-                .filter(user -> image.vhosts().keySet().stream().allMatch(each -> image.permission(user, each) == null))
+                .filter(user -> desired.image().user(user) == null)
+                .filter(user ->
+                        image.vhosts().keySet().stream().allMatch(vhost -> image.permission(user, vhost) == null))
                 .<DefinitionChange>map(DefinitionChange.DeleteUser::new)
                 .toList();
     }
 
     /** Deletes all queues, whose ids mean nothing in a new pair. Their messages are set aside. */
-    static void clear(LocalVhost local) throws LinkException {
-        DefinitionsImage image = local.node().store().image();
-        List<DefinitionChange> removals = new VhostDefinitions(image, local.name()).withoutQueues();
-        for (String queue : deletedBy(removals, image)) {
+    static void clearQueues(LocalVhost local) throws LinkException {
+        DefinitionsImage image = local.services().store().image();
+        List<DefinitionChange> removals = new VhostDefinitions(image, local.name()).queueDeletions();
+        for (String queue : queuesDeletedBy(removals, image)) {
             local.setAsideFrom(queue, MessageId.ZERO, "they were here before this vhost became passive");
         }
-        Optional<String> refusal = local.define(removals);
+        Optional<String> refusal = local.applyDefinitions(removals);
         if (refusal.isPresent()) {
             throw new LinkException(refusal.get());
         }
     }
 
     /** The queues that these changes would delete, also with their exchanges. */
-    private static Set<String> deletedBy(List<DefinitionChange> changes, DefinitionsImage before) {
+    private static Set<String> queuesDeletedBy(List<DefinitionChange> changes, DefinitionsImage initialImage) {
         Set<String> deleted = new TreeSet<>();
-        DefinitionsImage image = before;
-        for (DefinitionChange each : changes) {
-            DefinitionChange.AppliedChange applied = each.applyTo(image);
+        DefinitionsImage image = initialImage;
+        for (DefinitionChange change : changes) {
+            DefinitionChange.AppliedChange applied = change.applyTo(image);
             image = applied.image();
             applied.delta()
                     .queuesDeleted()

@@ -18,29 +18,30 @@ import java.util.Optional;
  * clusters have the feature flag. Pure.
  */
 record LegacyReplicationLink(ParameterDefinition parameter, List<String> source) {
-    static boolean isOne(ParameterDefinition parameter) {
+    static boolean isLegacyLink(ParameterDefinition parameter) {
         return ParameterDefinition.isStandbyLink(parameter.component(), parameter.value());
     }
 
     /** The link of a vhost, if it has the form that {@code standby follow} gave it, and may run. */
-    static Optional<LegacyReplicationLink> in(DefinitionsImage image, VhostName vhost) {
+    static Optional<LegacyReplicationLink> find(DefinitionsImage image, VhostName vhost) {
         ParameterDefinition parameter = image.parameter(vhost, ShovelReader.COMPONENT, VhostReplicationState.LINK_NAME);
-        ShovelDefinition shovel = parameter == null || !isOne(parameter) ? null : ShovelReader.read(parameter);
+        ShovelDefinition shovel = parameter == null || !isLegacyLink(parameter) ? null : ShovelReader.read(parameter);
         if (parameter == null || shovel == null) {
             return Optional.empty();
         }
         Creator creator = parameter.creator();
-        boolean isUsual = shovel.definitions() != null
+        boolean isUnmodified = shovel.definitionsApi() != null
                 && !shovel.isPaused()
                 && (creator == null || image.hasTag(creator, UserDefinition.ADMINISTRATOR))
-                && shovel.from().addresses().stream()
-                        .allMatch(each -> each.vhostName().equals(vhost.value()))
-                && shovel.to().addresses().stream()
-                        .allMatch(each -> each.isLocal() && each.vhostName().equals(vhost.value()));
-        return isUsual
+                && shovel.source().addresses().stream()
+                        .allMatch(address -> address.vhostName().equals(vhost.value()))
+                && shovel.target().addresses().stream()
+                        .allMatch(address ->
+                                address.isLocal() && address.vhostName().equals(vhost.value()));
+        return isUnmodified
                 ? Optional.of(new LegacyReplicationLink(
                         parameter,
-                        shovel.from().addresses().stream()
+                        shovel.source().addresses().stream()
                                 .map(BrokerAddress::uri)
                                 .toList()))
                 : Optional.empty();

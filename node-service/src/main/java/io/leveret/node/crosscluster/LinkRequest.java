@@ -21,9 +21,10 @@ sealed interface LinkRequest {
      * One round.
      *
      * @param digest of the definitions that the asker has; others are sent
-     * @param isTaking whether pulls may bring messages
+     * @param acceptsMessages whether pulls may bring messages
      */
-    record Poll(long digest, boolean isTaking, List<QueueCopyRequest.Addressed> calls) implements LinkRequest {}
+    record Poll(long digest, boolean acceptsMessages, List<QueueCopyRequest.Addressed> requests)
+            implements LinkRequest {}
 
     /**
      * A poll that is answered with {@link LinkResponse.Changes}. Needs a {@link VhostSiteInfo} with a history.
@@ -35,8 +36,8 @@ sealed interface LinkRequest {
     /** An {@link Attach} that also leaves a mark in the history. Needs a {@link VhostSiteInfo} with a history. */
     record Mark(String follower) implements LinkRequest {}
 
-    /** Begins a switchover. @param back the URIs of the asker; empty for those that the active cluster has stored */
-    record Yield(List<String> back) implements LinkRequest {}
+    /** Begins a switchover. @param returnUris the URIs of the asker; empty for those that the active cluster has stored */
+    record Yield(List<String> returnUris) implements LinkRequest {}
 
     /** Makes the yielding vhost passive. @param epochBase the asker's, which names it as the successor */
     record HandOver(long revision, long epochBase) implements LinkRequest {}
@@ -49,24 +50,24 @@ sealed interface LinkRequest {
         out.putByte(VERSION);
         if (this instanceof Poll poll) {
             out.putByte(3);
-            write(out, poll);
+            writePoll(out, poll);
         } else if (this instanceof PollChanges changes) {
             out.putByte(16);
-            write(out, changes.poll());
-            out.putVar(changes.sinceIndex());
+            writePoll(out, changes.poll());
+            out.putVarint(changes.sinceIndex());
         } else if (this instanceof Mark mark) {
             out.putByte(17);
             out.putShortText(mark.follower());
-        } else if (this instanceof Yield begin) {
+        } else if (this instanceof Yield yieldRequest) {
             out.putByte(4);
-            out.putList(begin.back(), RecordWriter::putText);
+            out.putList(yieldRequest.returnUris(), RecordWriter::putText);
         } else if (this instanceof HandOver handOver) {
             out.putByte(5);
-            out.putVar(handOver.revision());
-            out.putVar(handOver.epochBase());
+            out.putVarint(handOver.revision());
+            out.putVarint(handOver.epochBase());
         } else if (this instanceof Resume resume) {
             out.putByte(6);
-            out.putVar(resume.revision());
+            out.putVarint(resume.revision());
         } else {
             out.putByte(this instanceof Hello ? 1 : 2);
         }
@@ -84,11 +85,11 @@ sealed interface LinkRequest {
         LinkRequest request = switch (type) {
             case 1 -> new Hello();
             case 2 -> new Attach();
-            case 3 -> poll(in);
+            case 3 -> readPoll(in);
             case 4 -> new Yield(in.getList(RecordReader::getText));
-            case 5 -> new HandOver(in.getVar(), in.getVar());
-            case 6 -> new Resume(in.getVar());
-            case 16 -> new PollChanges(poll(in), in.getVar());
+            case 5 -> new HandOver(in.getVarint(), in.getVarint());
+            case 6 -> new Resume(in.getVarint());
+            case 16 -> new PollChanges(readPoll(in), in.getVarint());
             case 17 -> new Mark(in.getShortText());
             default -> throw CodecException.unknown("a replication request of type", type);
         };
@@ -96,19 +97,20 @@ sealed interface LinkRequest {
         return request;
     }
 
-    private static void write(RecordWriter out, Poll poll) {
+    private static void writePoll(RecordWriter out, Poll poll) {
         out.putFixedLong(poll.digest());
-        out.putFlag(poll.isTaking());
-        out.putList(poll.calls(), (to, each) -> {
-            to.putShortText(each.queue());
-            QueueCopyCodec.write(to, each.call());
+        out.putFlag(poll.acceptsMessages());
+        out.putList(poll.requests(), (writer, each) -> {
+            writer.putShortText(each.queue());
+            QueueCopyCodec.write(writer, each.request());
         });
     }
 
-    private static Poll poll(RecordReader in) {
+    private static Poll readPoll(RecordReader in) {
         return new Poll(
                 in.getFixedLong(),
                 in.getFlag(),
-                in.getList(from -> new QueueCopyRequest.Addressed(from.getShortText(), QueueCopyCodec.readCall(from))));
+                in.getList(reader ->
+                        new QueueCopyRequest.Addressed(reader.getShortText(), QueueCopyCodec.readRequest(reader))));
     }
 }

@@ -21,19 +21,19 @@ import org.jspecify.annotations.Nullable;
 record LinkResponse(
         VhostSiteInfo site,
         @Nullable DefinitionsSnapshot definitions,
-        List<QueueCopyResponse> answers,
+        List<QueueCopyResponse> responses,
         Changes changes) {
-    LinkResponse(VhostSiteInfo site, @Nullable DefinitionsSnapshot definitions, List<QueueCopyResponse> answers) {
-        this(site, definitions, answers, Changes.UNKNOWN);
+    LinkResponse(VhostSiteInfo site, @Nullable DefinitionsSnapshot definitions, List<QueueCopyResponse> responses) {
+        this(site, definitions, responses, Changes.UNKNOWN);
     }
 
     /**
      * What has happened since the last poll.
      *
      * @param patch leads from the definitions that the asker has to the present ones
-     * @param ends null if they are unknown
+     * @param tombstones null if they are unknown
      */
-    record Changes(@Nullable SnapshotPatch patch, @Nullable List<QueueTombstones.Tombstone> ends) {
+    record Changes(@Nullable SnapshotPatch patch, @Nullable List<QueueTombstones.Tombstone> tombstones) {
         static final Changes UNKNOWN = new Changes(null, null);
 
         private void write(RecordWriter out) {
@@ -41,11 +41,11 @@ record LinkResponse(
             if (patch != null) {
                 patch.write(out);
             }
-            out.putFlag(ends != null);
-            if (ends != null) {
-                out.putList(ends, (to, each) -> {
-                    to.putShortText(each.queue());
-                    to.putVar(each.deletedEpoch());
+            out.putFlag(tombstones != null);
+            if (tombstones != null) {
+                out.putList(tombstones, (writer, tombstone) -> {
+                    writer.putShortText(tombstone.queue());
+                    writer.putVarint(tombstone.deletedEpoch());
                 });
             }
         }
@@ -54,12 +54,13 @@ record LinkResponse(
             return new Changes(
                     in.getFlag() ? SnapshotPatch.read(in) : null,
                     in.getFlag()
-                            ? in.getList(from -> new QueueTombstones.Tombstone(from.getShortText(), from.getVar()))
+                            ? in.getList(
+                                    reader -> new QueueTombstones.Tombstone(reader.getShortText(), reader.getVarint()))
                             : null);
         }
     }
 
-    static byte[] refusal(String reason) {
+    static byte[] encodeRefusal(String reason) {
         RecordWriter out = new RecordWriter();
         out.putOptionalText(reason);
         return out.toByteArray();
@@ -68,29 +69,29 @@ record LinkResponse(
     byte[] encode() {
         RecordWriter out = new RecordWriter();
         out.putOptionalText(null);
-        out.putFixedLong(site.store().getMostSignificantBits());
-        out.putFixedLong(site.store().getLeastSignificantBits());
+        out.putFixedLong(site.storeId().getMostSignificantBits());
+        out.putFixedLong(site.storeId().getLeastSignificantBits());
         out.putByte(site.role().ordinal());
-        out.putVar(site.revision());
+        out.putVarint(site.revision());
         out.putText(site.pair().id());
-        out.putVar(site.pair().term());
-        out.putVar(site.epochBase());
-        out.putVar(site.index());
-        out.putVar(site.activeBase());
+        out.putVarint(site.pair().term());
+        out.putVarint(site.epochBase());
+        out.putVarint(site.metadataIndex());
+        out.putVarint(site.activeEpochBase());
         out.putFlag(definitions != null);
         if (definitions != null) {
             out.putFixedLong(definitions.digest());
             out.putBytes(definitions.bytes());
         }
-        out.putList(answers, QueueCopyCodec::write);
+        out.putList(responses, QueueCopyCodec::write);
         // Release 1.0.0 stops reading here.
-        ReplicationLineage history = site.history();
-        if (history != null) {
-            out.putShortText(history.follower());
-            out.putVar(history.mark());
-            out.putList(history.marks().entrySet(), (to, each) -> {
-                to.putShortText(each.getKey());
-                to.putVar(each.getValue());
+        ReplicationLineage replicationLineage = site.history();
+        if (replicationLineage != null) {
+            out.putShortText(replicationLineage.follower());
+            out.putVarint(replicationLineage.mark());
+            out.putList(replicationLineage.marks().entrySet(), (writer, entry) -> {
+                writer.putShortText(entry.getKey());
+                writer.putVarint(entry.getValue());
             });
             changes.write(out);
         }
@@ -107,30 +108,30 @@ record LinkResponse(
             }
             VhostSiteInfo site = new VhostSiteInfo(
                     new UUID(in.getFixedLong(), in.getFixedLong()),
-                    in.getConstant(VhostReplicationState.Role.values()),
-                    in.getVar(),
-                    new VhostReplicationState.Pair(in.getText(), in.getVar()),
-                    in.getVar(),
-                    in.getVar(),
-                    in.getVar(),
+                    in.getEnum(VhostReplicationState.Role.values()),
+                    in.getVarint(),
+                    new VhostReplicationState.Pair(in.getText(), in.getVarint()),
+                    in.getVarint(),
+                    in.getVarint(),
+                    in.getVarint(),
                     null);
             DefinitionsSnapshot definitions =
                     in.getFlag() ? new DefinitionsSnapshot(in.getFixedLong(), in.getBytes()) : null;
-            List<QueueCopyResponse> answers = in.getList(QueueCopyCodec::readAnswer);
+            List<QueueCopyResponse> responses = in.getList(QueueCopyCodec::readResponse);
             return in.remaining() == 0
-                    ? new LinkResponse(site, definitions, answers)
-                    : new LinkResponse(site.with(history(in)), definitions, answers, Changes.read(in));
+                    ? new LinkResponse(site, definitions, responses)
+                    : new LinkResponse(site.with(readLineage(in)), definitions, responses, Changes.read(in));
         } catch (CodecException e) {
             throw new LinkException("malformed response from the other cluster: " + e.getMessage());
         }
     }
 
-    private static ReplicationLineage history(RecordReader in) {
+    private static ReplicationLineage readLineage(RecordReader in) {
         String follower = in.getShortText();
-        long mark = in.getVar();
+        long mark = in.getVarint();
         Map<String, Long> marks = new HashMap<>();
-        for (int left = in.getCount(); left > 0; left--) {
-            marks.put(in.getShortText(), in.getVar());
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
+            marks.put(in.getShortText(), in.getVarint());
         }
         return new ReplicationLineage(follower, mark, 0, false, marks);
     }

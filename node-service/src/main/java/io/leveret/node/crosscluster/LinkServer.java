@@ -28,150 +28,153 @@ import org.slf4j.LoggerFactory;
 public final class LinkServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkServer.class);
     private static final int THREADS = 2;
-    private static final int WAITING_MAX = 10_000;
+    private static final int MAX_QUEUED_REQUESTS = 10_000;
     private static final int PAIR_ID_BYTES = 16;
 
-    private final LinkServices node;
-    private final WorkerPool polls = new WorkerPool("replication", THREADS, WAITING_MAX);
+    private final LinkServices services;
+    private final WorkerPool pollPool = new WorkerPool("replication", THREADS, MAX_QUEUED_REQUESTS);
 
     /** Changes of role block, and must not hold up the polls of other vhosts. */
-    private final WorkerPool changes = new WorkerPool("replication-roles", 1, WAITING_MAX);
+    private final WorkerPool roleChangePool = new WorkerPool("replication-roles", 1, MAX_QUEUED_REQUESTS);
 
-    private final Map<VhostName, SnapshotCache> definitions = new ConcurrentHashMap<>();
-    private final QueueTombstones ends = new QueueTombstones();
+    private final Map<VhostName, SnapshotCache> snapshotsByVhost = new ConcurrentHashMap<>();
+    private final QueueTombstones tombstones = new QueueTombstones();
 
-    public LinkServer(LinkServices node) {
-        this.node = node;
+    public LinkServer(LinkServices services) {
+        this.services = services;
         // Early, so that no image is newer than the ends.
-        node.store().addEarlyListener(ends);
+        services.store().addEarlyListener(tombstones);
     }
 
     /** The stage does not fail: a refusal is an answer. */
-    public CompletionStage<byte[]> answer(VhostName vhost, byte[] request) {
+    public CompletionStage<byte[]> handle(VhostName vhost, byte[] request) {
         // With older metadata a replaced leader could answer that nothing has changed.
-        return node.store()
+        return services.store()
                 .clusterUpToDate()
-                .thenComposeAsync(image -> answer(image, vhost, LinkRequest.decode(request)), polls)
-                .thenApplyAsync(LinkResponse::encode, polls)
-                .exceptionally(LinkServer::refusal);
+                .thenComposeAsync(image -> handle(image, vhost, LinkRequest.decode(request)), pollPool)
+                .thenApplyAsync(LinkResponse::encode, pollPool)
+                .exceptionally(LinkServer::toRefusal);
     }
 
-    static byte[] refusal(Throwable thrown) {
+    static byte[] toRefusal(Throwable thrown) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (cause instanceof LinkException
                 || cause instanceof CodecException
                 || cause instanceof DefinitionsUnavailableException) {
-            return LinkResponse.refusal(String.valueOf(cause.getMessage()));
+            return LinkResponse.encodeRefusal(String.valueOf(cause.getMessage()));
         }
         LOG.error("a replication request failed unexpectedly", cause);
-        return LinkResponse.refusal(FaultIsolation.reason(cause));
+        return LinkResponse.encodeRefusal(FaultIsolation.describe(cause));
     }
 
-    private CompletionStage<LinkResponse> answer(ClusterImage image, VhostName vhost, LinkRequest request) {
+    private CompletionStage<LinkResponse> handle(ClusterImage image, VhostName vhost, LinkRequest request) {
         if (!new FeatureFlags(image).isEnabled(Feature.PASSIVE_CLUSTERS)) {
             return CompletableFuture.failedFuture(new LinkException(
                     "its feature flag " + Feature.PASSIVE_CLUSTERS.flag() + " is disabled. Upgrade all its nodes"));
         } else if (request instanceof LinkRequest.Poll poll) {
-            return poll(image, vhost, poll, null);
+            return handlePoll(image, vhost, poll, null);
         } else if (request instanceof LinkRequest.PollChanges changes) {
-            return poll(image, vhost, changes.poll(), changes.sinceIndex());
+            return handlePoll(image, vhost, changes.poll(), changes.sinceIndex());
         } else if (request instanceof LinkRequest.Hello) {
-            return CompletableFuture.completedFuture(new LinkResponse(site(image, vhost), null, List.of()));
+            return CompletableFuture.completedFuture(new LinkResponse(localSite(image, vhost), null, List.of()));
         }
-        return CompletableFuture.supplyAsync(() -> change(new LocalVhost(node, vhost), request), changes);
+        return CompletableFuture.supplyAsync(
+                () -> handleStateChange(new LocalVhost(services, vhost), request), roleChangePool);
     }
 
-    private VhostSiteInfo site(ClusterImage image, VhostName vhost) {
-        return VhostSiteInfo.of(node.store().storeId(), image, vhost);
+    private VhostSiteInfo localSite(ClusterImage image, VhostName vhost) {
+        return VhostSiteInfo.of(services.store().storeId(), image, vhost);
     }
 
     /** @param sinceIndex null if the asker takes no {@link LinkResponse.Changes} */
-    private CompletionStage<LinkResponse> poll(
+    private CompletionStage<LinkResponse> handlePoll(
             ClusterImage image, VhostName vhost, LinkRequest.Poll poll, @Nullable Long sinceIndex) {
-        if (!poll.calls().stream()
-                .map(QueueCopyRequest.Addressed::call)
-                .allMatch(each -> each instanceof QueueCopyRequest.Pull || each instanceof QueueCopyRequest.Compare)) {
+        if (!poll.requests().stream()
+                .map(QueueCopyRequest.Addressed::request)
+                .allMatch(request ->
+                        request instanceof QueueCopyRequest.Pull || request instanceof QueueCopyRequest.Compare)) {
             throw new CodecException("a poll may only compare and pull");
         }
-        definitions.keySet().retainAll(image.definitions().vhosts().keySet());
-        SnapshotCache snapshots = definitions.computeIfAbsent(vhost, SnapshotCache::new);
-        DefinitionsSnapshot earlier = sinceIndex == null ? null : snapshots.withDigest(poll.digest());
-        DefinitionsSnapshot present = snapshots.of(image.definitions());
-        boolean isSame = present.digest() == poll.digest();
-        DefinitionsSnapshot whole = isSame || earlier != null ? null : present;
+        snapshotsByVhost.keySet().retainAll(image.definitions().vhosts().keySet());
+        SnapshotCache snapshots = snapshotsByVhost.computeIfAbsent(vhost, SnapshotCache::new);
+        DefinitionsSnapshot previous = sinceIndex == null ? null : snapshots.findByDigest(poll.digest());
+        DefinitionsSnapshot current = snapshots.snapshotOf(image.definitions());
+        boolean isUnchanged = current.digest() == poll.digest();
+        DefinitionsSnapshot fullSnapshot = isUnchanged || previous != null ? null : current;
         LinkResponse.Changes changes = new LinkResponse.Changes(
-                isSame || earlier == null ? null : SnapshotPatch.between(earlier, present),
-                sinceIndex == null ? null : ends.between(vhost, sinceIndex, image.index()));
-        return node.leaders()
-                .ask(image, vhost, poll.calls(), poll.isTaking())
-                .thenApply(answers -> new LinkResponse(site(image, vhost), whole, answers, changes));
+                isUnchanged || previous == null ? null : SnapshotPatch.between(previous, current),
+                sinceIndex == null ? null : tombstones.between(vhost, sinceIndex, image.index()));
+        return services.leaders()
+                .dispatch(image, vhost, poll.requests(), poll.acceptsMessages())
+                .thenApply(responses -> new LinkResponse(localSite(image, vhost), fullSnapshot, responses, changes));
     }
 
-    private LinkResponse change(LocalVhost vhost, LinkRequest request) {
+    private LinkResponse handleStateChange(LocalVhost vhost, LinkRequest request) {
         try {
-            if (request instanceof LinkRequest.Yield begin) {
-                List<String> back = checkedWayBack(vhost, begin.back());
-                vhost.change((current, image) ->
-                        requireActive(current).withSource(back).with(VhostReplicationState.Role.YIELDING));
+            if (request instanceof LinkRequest.Yield yieldRequest) {
+                List<String> returnUris = verifyReturnUris(vhost, yieldRequest.returnUris());
+                vhost.updateState((current, image) ->
+                        requireActive(current).withSource(returnUris).with(VhostReplicationState.Role.YIELDING));
                 LOG.info("vhost '{}': a switchover has begun, so publishers are blocked", vhost.name());
             } else if (request instanceof LinkRequest.HandOver handOver) {
-                vhost.change((current, image) -> requireYielding(current, handOver.revision())
+                vhost.updateState((current, image) -> requireYielding(current, handOver.revision())
                         .with(VhostReplicationState.Role.PASSIVE)
                         .with(new VhostReplicationState.Pair(
                                 current.pair().id(), current.pair().term() + 1))
                         .with(new VhostReplicationState.ReplicationProgress(0, handOver.epochBase(), 0, 0))
-                        .with(current.history().unmarked()));
+                        .with(current.history().withoutMark()));
                 LOG.info("vhost '{}' is passive after a switchover", vhost.name());
             } else if (request instanceof LinkRequest.Resume resume) {
-                vhost.change((current, image) ->
+                vhost.updateState((current, image) ->
                         requireYielding(current, resume.revision()).with(VhostReplicationState.Role.ACTIVE));
                 LOG.warn("vhost '{}': the other cluster has cancelled the switchover", vhost.name());
             } else if (request instanceof LinkRequest.Mark mark) {
-                vhost.change((current, image) -> marked(current, mark.follower()));
+                vhost.updateState((current, image) -> addMark(current, mark.follower()));
             } else {
-                vhost.change((current, image) -> attached(requireActive(current)));
+                vhost.updateState((current, image) -> attach(requireActive(current)));
             }
-            return new LinkResponse(site(node.store().cluster(), vhost.name()), null, List.of());
+            return new LinkResponse(localSite(services.store().cluster(), vhost.name()), null, List.of());
         } catch (LinkException e) {
             throw new CompletionException(e);
         }
     }
 
     /** The revision of a yielding vhost names its switchover, and must stay. */
-    private VhostReplicationState attached(VhostReplicationState current) {
+    private VhostReplicationState attach(VhostReplicationState current) {
         if (!current.isPaired()) {
             return current.with(newPair());
         }
-        return current.role() == VhostReplicationState.Role.ACTIVE ? current.revised() : current;
+        return current.role() == VhostReplicationState.Role.ACTIVE ? current.nextRevision() : current;
     }
 
-    private static VhostReplicationState marked(VhostReplicationState current, String follower) {
+    private static VhostReplicationState addMark(VhostReplicationState current, String follower) {
         return current.role() == VhostReplicationState.Role.ACTIVE && current.isPaired()
-                ? current.revised().with(current.history().markedBy(follower, current.revision() + 1))
+                ? current.nextRevision().with(current.history().withFollowerMark(follower, current.revision() + 1))
                 : current;
     }
 
     private VhostReplicationState.Pair newPair() {
         byte[] id = new byte[PAIR_ID_BYTES];
-        node.randomness().fill(id);
+        services.randomness().fill(id);
         return new VhostReplicationState.Pair(HexFormat.of().formatHex(id), 0);
     }
 
     /** Nothing is blocked unless this cluster can replicate from the other one afterwards. */
-    private List<String> checkedWayBack(LocalVhost vhost, List<String> given) throws LinkException {
-        VhostReplicationState own = vhost.replication();
-        List<String> back = given.isEmpty() ? own.source() : given;
-        if (back.isEmpty()) {
+    private List<String> verifyReturnUris(LocalVhost vhost, List<String> providedUris) throws LinkException {
+        VhostReplicationState localState = vhost.replication();
+        List<String> returnUris = providedUris.isEmpty() ? localState.source() : providedUris;
+        if (returnUris.isEmpty()) {
             throw new LinkException(
                     "it has no address of this cluster yet. Give this cluster's AMQP URIs to 'standby switchover'");
         }
-        try (RemoteClusterConnection other = RemoteClusterConnection.connect(back, vhost.name(), 0, node.clock())) {
-            VhostSiteInfo site = other.ask(new LinkRequest.Hello()).site();
-            if (!site.pair().isSame(own.pair()) || site.role() != VhostReplicationState.Role.PASSIVE) {
-                throw new LinkException(RemoteClusterConnection.shown(back) + " is not its passive cluster");
+        try (RemoteClusterConnection remote =
+                RemoteClusterConnection.connect(returnUris, vhost.name(), 0, services.clock())) {
+            VhostSiteInfo site = remote.send(new LinkRequest.Hello()).site();
+            if (!site.pair().isSame(localState.pair()) || site.role() != VhostReplicationState.Role.PASSIVE) {
+                throw new LinkException(RemoteClusterConnection.redact(returnUris) + " is not its passive cluster");
             }
-            return back;
+            return returnUris;
         }
     }
 
@@ -192,7 +195,7 @@ public final class LinkServer implements AutoCloseable {
 
     @Override
     public void close() {
-        polls.close();
-        changes.close();
+        pollPool.close();
+        roleChangePool.close();
     }
 }

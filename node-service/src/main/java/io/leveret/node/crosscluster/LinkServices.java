@@ -30,10 +30,13 @@ public record LinkServices(
         SerialExecutor timers,
         NodeClock clock,
         Randomness randomness) {
-    /** See {@link QueueCopyDispatcher#ask}. */
+    /** See {@link QueueCopyDispatcher#dispatch}. */
     @FunctionalInterface
     public interface LeaderDispatcher {
-        CompletableFuture<List<QueueCopyResponse>> ask(
-                ClusterImage image, VhostName vhost, List<QueueCopyRequest.Addressed> calls, boolean isTaking);
+        CompletableFuture<List<QueueCopyResponse>> dispatch(
+                ClusterImage image,
+                VhostName vhost,
+                List<QueueCopyRequest.Addressed> requests,
+                boolean acceptsMessages);
     }
 }

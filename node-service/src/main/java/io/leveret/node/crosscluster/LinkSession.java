@@ -21,180 +21,194 @@ import org.slf4j.LoggerFactory;
 /** A replication link during one connection to the active cluster. One thread; the methods block. */
 final class LinkSession implements VhostReplicator.ClusterAccess {
     private static final Logger LOG = LoggerFactory.getLogger(LinkSession.class);
-    private static final long STORED_EVERY_MILLIS = 60_000;
+    private static final long STORE_INTERVAL_MILLIS = 60_000;
 
     /** Two passive clusters of one active cluster get different bases. */
-    private static final int BASE_SPREAD = 1 << 24;
+    private static final int EPOCH_BASE_JITTER = 1 << 24;
 
     private final LocalVhost local;
-    private final ActiveClusterClient other;
-    private final List<String> source;
-    private final QueueDeletionTracker evidence;
+    private final ActiveClusterClient activeCluster;
+    private final List<String> sourceUris;
+    private final QueueDeletionTracker deletionTracker;
     private final DefinitionFollower definitions;
-    private final VhostReplicator copy;
-    private String pair;
-    private VhostSiteInfo site;
+    private final VhostReplicator replicator;
+    private String pairId;
+    private VhostSiteInfo remoteSite;
     private @Nullable String alarm;
-    private boolean hasTriedFormerLink;
+    private boolean hasTriedLegacyCleanup;
 
     /** The index of the active cluster's metadata at the last mark, and at the last comparison. */
     private long markedIndex;
 
     private long comparedIndex;
 
-    /** Checks the active cluster, and prepares the vhost. @param earlier how far an earlier run has come */
-    LinkSession(LocalVhost local, VhostReplicationState begun, ActiveClusterClient other, LinkStatus earlier)
+    /** Checks the active cluster, and prepares the vhost. @param previousStatus how far an earlier run has come */
+    LinkSession(
+            LocalVhost local,
+            VhostReplicationState initialState,
+            ActiveClusterClient activeCluster,
+            LinkStatus previousStatus)
             throws LinkException {
         this.local = local;
-        this.other = other;
-        this.source = begun.source();
-        this.pair = begun.pair().id();
+        this.activeCluster = activeCluster;
+        this.sourceUris = initialState.source();
+        this.pairId = initialState.pair().id();
 
-        this.site = other.ask(new LinkRequest.Hello()).site();
-        if (pair.isEmpty()) {
-            site = other.ask(new LinkRequest.Attach()).site();
-            DefinitionFollower.clear(local);
+        this.remoteSite = activeCluster.send(new LinkRequest.Hello()).site();
+        if (pairId.isEmpty()) {
+            remoteSite = activeCluster.send(new LinkRequest.Attach()).site();
+            DefinitionFollower.clearQueues(local);
             // An empty copy has nothing in doubt.
-            pair = change((current, image) -> current.with(site.pair())
-                            .with(site.copiedUntil(0))
-                            .with(current.history().unmarked().checkedUpTo(site.index())))
+            pairId = updateState((current, image) -> current.with(remoteSite.pair())
+                            .with(remoteSite.copiedUntil(0))
+                            .with(current.history().withoutMark().withCheckedIndex(remoteSite.metadataIndex())))
                     .pair()
                     .id();
         }
-        VhostReplicationState aligned = change(this::aligned);
-        long stored = aligned.copied().untilMillis();
-        this.evidence = new QueueDeletionTracker(aligned.history().checkedIndex());
-        this.definitions =
-                new DefinitionFollower(local, evidence, names -> change((current, image) -> current.withUsers(names)));
-        this.copy = new VhostReplicator(
+        VhostReplicationState alignedState = updateState(this::alignWithRemote);
+        long storedUntilMillis = alignedState.progress().untilMillis();
+        this.deletionTracker = new QueueDeletionTracker(alignedState.history().checkedIndex());
+        this.definitions = new DefinitionFollower(
+                local, deletionTracker, names -> updateState((current, image) -> current.withUsers(names)));
+        this.replicator = new VhostReplicator(
                 this,
                 definitions,
-                stored == 0 ? 0 : Math.max(stored, earlier.untilMillis()),
-                stored == 0 ? List.of() : earlier.queues(),
-                local.node().randomness()::nextLong);
+                storedUntilMillis == 0 ? 0 : Math.max(storedUntilMillis, previousStatus.untilMillis()),
+                storedUntilMillis == 0 ? List.of() : previousStatus.queues(),
+                local.services().randomness()::nextLong);
     }
 
     /** Whether an operator has changed nothing since this run began. */
-    boolean continues(VhostReplicationState current) {
+    boolean isStillValid(VhostReplicationState current) {
         return current.role() == VhostReplicationState.Role.PASSIVE
-                && current.source().equals(source)
-                && current.pair().id().equals(pair);
+                && current.source().equals(sourceUris)
+                && current.pair().id().equals(pairId);
     }
 
-    private VhostReplicationState change(LocalVhost.StateUpdate revision) throws LinkException {
-        return local.change((current, image) -> {
-            if (!continues(current)) {
+    private VhostReplicationState updateState(LocalVhost.StateUpdate update) throws LinkException {
+        return local.updateState((current, image) -> {
+            if (!isStillValid(current)) {
                 throw new LinkException("the replication settings of this vhost have changed");
             }
-            return revision.of(current, image);
+            return update.apply(current, image);
         });
     }
 
     /** What the passive vhost must record before it takes anything from the site. */
-    private VhostReplicationState aligned(VhostReplicationState current, ClusterImage image) throws LinkException {
-        String fault = site.fault(current);
-        if (fault != null) {
-            throw new LinkException(fault);
+    private VhostReplicationState alignWithRemote(VhostReplicationState current, ClusterImage image)
+            throws LinkException {
+        String error = remoteSite.incompatibilityReason(current);
+        if (error != null) {
+            throw new LinkException(error);
         }
         VhostReplicationState next =
-                site.hasHandedOverTo(current) || site.pair().equals(current.pair())
+                remoteSite.hasHandedOverTo(current) || remoteSite.pair().equals(current.pair())
                         ? current
-                        : current.with(site.pair()).with(current.history().unmarked());
-        if (site.epochBase() != current.copied().activeBase()) {
+                        : current.with(remoteSite.pair()).with(current.history().withoutMark());
+        if (remoteSite.epochBase() != current.progress().activeBase()) {
             // A forced start may have lost queues there, so what is only here must be set aside.
-            next = next.with(site.copiedUntil(0)).with(next.history().checkedUpTo(0));
+            next = next.with(remoteSite.copiedUntil(0)).with(next.history().withCheckedIndex(0));
         }
-        long base = EpochRanges.above(image, local.name(), site.epochBase(), site.index());
+        long base = EpochRanges.requiredPassiveBase(
+                image, local.name(), remoteSite.epochBase(), remoteSite.metadataIndex());
         return base == current.epochBase()
                 ? next
                 : next.withEpochBase(
-                        base + Math.floorMod(local.node().randomness().nextLong(), BASE_SPREAD));
+                        base + Math.floorMod(local.services().randomness().nextLong(), EPOCH_BASE_JITTER));
     }
 
-    void round() throws IOException {
-        alarm = local.node().alarm().get();
-        copy.round(local.node().clock().currentTimeMillis(), alarm != null);
-        evidence.afterRound(copy.roundMillis(), copy.untilMillis());
-        long stored = local.replication().copied().untilMillis();
-        if (copy.untilMillis() == 0 && stored != 0) {
+    void runRound() throws IOException {
+        alarm = local.services().alarm().get();
+        replicator.runRound(local.services().clock().currentTimeMillis(), alarm != null);
+        deletionTracker.onRoundCompleted(replicator.lastRoundMillis(), replicator.syncedUntilMillis());
+        long storedUntilMillis = local.replication().progress().untilMillis();
+        if (replicator.syncedUntilMillis() == 0 && storedUntilMillis != 0) {
             LOG.warn(
                     "vhost '{}': the copy lacks messages that it had, and is not complete until they are copied again",
                     local.name());
-            change((current, image) -> current.with(current.copied().until(0)));
-        } else if (copy.untilMillis() - stored > STORED_EVERY_MILLIS || isFirstCheck(local.replication())) {
+            updateState((current, image) -> current.with(current.progress().withUntilMillis(0)));
+        } else if (replicator.syncedUntilMillis() - storedUntilMillis > STORE_INTERVAL_MILLIS
+                || isFirstCheck(local.replication())) {
 
             storeProgress();
-            if (stored == 0 && copy.untilMillis() != 0) {
+            if (storedUntilMillis == 0 && replicator.syncedUntilMillis() != 0) {
                 LOG.info("vhost '{}': the copy is complete", local.name());
             }
         }
-        if (stored != 0 && !hasTriedFormerLink && !isFormerLinkRunning()) {
-            hasTriedFormerLink = true;
-            endFormerLink();
+        if (storedUntilMillis != 0 && !hasTriedLegacyCleanup && !isLegacyLinkRunning()) {
+            hasTriedLegacyCleanup = true;
+            removeLegacyLink();
         }
     }
 
     /** Lets the next node that runs the link know the lag, even if the active cluster is gone by then. */
     void storeProgress() throws LinkException {
-        long until = copy.untilMillis();
-        change((current, image) -> site.fault(current) == null
-                        && site.epochBase() == current.copied().activeBase()
-                ? checked(current.with(current.copied()
-                        .until(until == 0 ? 0 : Math.max(until, current.copied().untilMillis()))))
+        long untilMillis = replicator.syncedUntilMillis();
+        updateState((current, image) -> remoteSite.incompatibilityReason(current) == null
+                        && remoteSite.epochBase() == current.progress().activeBase()
+                ? withCheckedIndex(current.with(current.progress()
+                        .withUntilMillis(
+                                untilMillis == 0
+                                        ? 0
+                                        : Math.max(
+                                                untilMillis, current.progress().untilMillis()))))
                 : current);
     }
 
     private boolean isFirstCheck(VhostReplicationState current) {
-        return local.keepsHistory()
+        return local.supportsLineage()
                 && current.history().checkedIndex() == 0
-                && !checked(current).equals(current);
+                && !withCheckedIndex(current).equals(current);
     }
 
     /** Only an index up to the last mark means the same after the active cluster has gone back. */
-    private VhostReplicationState checked(VhostReplicationState current) {
+    private VhostReplicationState withCheckedIndex(VhostReplicationState current) {
         return current.with(current.history()
-                .checkedUpTo(Math.min(evidence.checkedIndex(), current.copied().activeIndex())));
+                .withCheckedIndex(Math.min(
+                        deletionTracker.checkedIndex(), current.progress().activeIndex())));
     }
 
     /**
      * Leaves a mark that is later than the epochs of the leaders that have answered. A cluster that goes back and gives out
      * these epochs again then lacks it.
      */
-    private void mark() throws LinkException {
-        String known = local.replication().history().follower();
-        String follower =
-                known.isEmpty() ? Long.toHexString(local.node().randomness().nextLong()) : known;
-        boolean isNamed = site.history() != null && local.keepsHistory();
-        tell(isNamed ? new LinkRequest.Mark(follower) : new LinkRequest.Attach());
-        change((current, image) -> {
+    private void recordMark() throws LinkException {
+        String storedFollower = local.replication().history().follower();
+        String follower = storedFollower.isEmpty()
+                ? Long.toHexString(local.services().randomness().nextLong())
+                : storedFollower;
+        boolean supportsMarks = remoteSite.history() != null && local.supportsLineage();
+        sendStateChange(supportsMarks ? new LinkRequest.Mark(follower) : new LinkRequest.Attach());
+        updateState((current, image) -> {
             requireAligned(current, image);
-            return checked(current.with(site.copiedUntil(current.copied().untilMillis()))
-                    .with(current.history().withMark(follower, site.markOf(follower))));
+            return withCheckedIndex(
+                    current.with(remoteSite.copiedUntil(current.progress().untilMillis()))
+                            .with(current.history().withMark(follower, remoteSite.markOf(follower))));
         });
-        markedIndex = site.role() == VhostReplicationState.Role.ACTIVE ? site.index() : markedIndex;
+        markedIndex = remoteSite.role() == VhostReplicationState.Role.ACTIVE ? remoteSite.metadataIndex() : markedIndex;
     }
 
     private void requireAligned(VhostReplicationState current, ClusterImage image) throws LinkException {
-        if (!continues(current) || !aligned(current, image).equals(current)) {
+        if (!isStillValid(current) || !alignWithRemote(current, image).equals(current)) {
             throw new LinkException("the state of a cluster has changed; resynchronising");
         }
     }
 
     /** Until its shovel has stopped, that may declare its queue again. */
-    private boolean isFormerLinkRunning() {
-        return local.node()
+    private boolean isLegacyLinkRunning() {
+        return local.services()
                 .store()
                 .cluster()
                 .tasks()
-                .containsKey(ShovelPlanner.task(local.name(), VhostReplicationState.LINK_NAME));
+                .containsKey(ShovelPlanner.taskName(local.name(), VhostReplicationState.LINK_NAME));
     }
 
-    private void endFormerLink() throws LinkException {
-        Optional<LegacyReplicationLink> former =
-                LegacyReplicationLink.in(local.node().store().image(), local.name());
-        if (former.isPresent()) {
+    private void removeLegacyLink() throws LinkException {
+        Optional<LegacyReplicationLink> legacyLink =
+                LegacyReplicationLink.find(local.services().store().image(), local.name());
+        if (legacyLink.isPresent()) {
             try {
-                other.deleteUnused(QueueKind.STANDBY_NAME);
+                activeCluster.deleteUnused(QueueKind.STANDBY_NAME);
             } catch (ClientException e) {
                 LOG.warn(
                         "vhost '{}': delete the queue {} of the active cluster, which is no longer needed: {}",
@@ -202,39 +216,42 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
                         QueueKind.STANDBY_NAME,
                         e.reason());
             }
-            local.define(List.of(former.get().deletion()));
+            local.applyDefinitions(List.of(legacyLink.get().deletion()));
         }
     }
 
     @Override
-    public List<QueueCopyResponse> askActive(List<QueueCopyRequest.Addressed> calls) throws LinkException {
-        LinkRequest.Poll poll = new LinkRequest.Poll(definitions.digest(), alarm == null, calls);
-        LinkResponse answer =
-                other.ask(site.history() == null ? poll : new LinkRequest.PollChanges(poll, evidence.heardIndex()));
-        site = answer.site();
-        ClusterImage image = local.node().store().cluster();
+    public List<QueueCopyResponse> sendToActive(List<QueueCopyRequest.Addressed> requests) throws LinkException {
+        LinkRequest.Poll poll = new LinkRequest.Poll(definitions.digest(), alarm == null, requests);
+        LinkResponse response = activeCluster.send(
+                remoteSite.history() == null
+                        ? poll
+                        : new LinkRequest.PollChanges(poll, deletionTracker.receivedIndex()));
+        remoteSite = response.site();
+        ClusterImage image = local.services().store().cluster();
         requireAligned(image.definitions().replication(local.name()), image);
-        if (answer.answers().size() != calls.size()) {
+        if (response.responses().size() != requests.size()) {
             throw new LinkException("malformed response from the other cluster: it has not answered each call");
         }
-        evidence.heard(answer.changes().ends(), site.index(), definitions.queuesHere());
-        if (answer.answers().stream().anyMatch(QueueCopyResponse.Compared.class::isInstance)) {
-            comparedIndex = site.index();
+        deletionTracker.recordTombstones(
+                response.changes().tombstones(), remoteSite.metadataIndex(), definitions.localQueues());
+        if (response.responses().stream().anyMatch(QueueCopyResponse.Compared.class::isInstance)) {
+            comparedIndex = remoteSite.metadataIndex();
         }
         // The revision of a yielding vhost names its switchover, so the mark has to wait.
-        if (comparedIndex > markedIndex && site.role() == VhostReplicationState.Role.ACTIVE) {
-            mark();
+        if (comparedIndex > markedIndex && remoteSite.role() == VhostReplicationState.Role.ACTIVE) {
+            recordMark();
         }
-        definitions.follow(answer);
-        return IntStream.range(0, calls.size())
-                .mapToObj(at ->
-                        evidence.judged(calls.get(at).queue(), answer.answers().get(at)))
+        definitions.applyResponse(response);
+        return IntStream.range(0, requests.size())
+                .mapToObj(i -> deletionTracker.applyDeletions(
+                        requests.get(i).queue(), response.responses().get(i)))
                 .toList();
     }
 
     @Override
-    public List<QueueCopyResponse> askPassive(List<QueueCopyRequest.Addressed> calls) throws LinkException {
-        return local.ask(calls);
+    public List<QueueCopyResponse> sendToPassive(List<QueueCopyRequest.Addressed> requests) throws LinkException {
+        return local.queryLeaders(requests);
     }
 
     @Override
@@ -243,39 +260,39 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     }
 
     /** Sends a request that changes the role of the other cluster. */
-    void tell(LinkRequest request) throws LinkException {
-        site = other.ask(request).site();
+    void sendStateChange(LinkRequest request) throws LinkException {
+        remoteSite = activeCluster.send(request).site();
     }
 
     /** The other cluster at its last answer. */
-    VhostSiteInfo site() {
-        return site;
+    VhostSiteInfo remoteSite() {
+        return remoteSite;
     }
 
-    VhostReplicator copy() {
-        return copy;
+    VhostReplicator replicator() {
+        return replicator;
     }
 
     /** Why the last round has not copied everything that it should; null if it has. */
     @Nullable
-    String fault() {
+    String error() {
         return alarm == null
-                ? faultBesidesAlarm()
+                ? errorIgnoringAlarm()
                 : "replication is paused by a resource alarm in this cluster: " + alarm;
     }
 
     @Nullable
-    String faultBesidesAlarm() {
-        return definitions.fault() != null
-                ? definitions.fault()
-                : copy.progress().stream()
-                        .filter(each -> each.fault() != null)
-                        .map(each -> "queue '" + each.queue() + "': " + each.fault())
+    String errorIgnoringAlarm() {
+        return definitions.error() != null
+                ? definitions.error()
+                : replicator.progress().stream()
+                        .filter(progress -> progress.error() != null)
+                        .map(progress -> "queue '" + progress.queue() + "': " + progress.error())
                         .findFirst()
                         .orElse(null);
     }
 
-    boolean isAlarmed() {
+    boolean hasAlarm() {
         return alarm != null;
     }
 }

@@ -13,37 +13,37 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a replication link has found in its last round. Pure.
  *
- * @param untilMillis see {@link CopyProgress#untilMillis}
- * @param atMillis when the round ended; 0 before the first
+ * @param untilMillis see {@link CopyProgress#syncedUntilMillis}
+ * @param roundEndMillis when the round ended; 0 before the first
  */
 record LinkStatus(
         long untilMillis,
-        long atMillis,
+        long roundEndMillis,
         List<CopyProgress> queues,
-        long moved,
-        @Nullable String fault) {
+        long copiedMessages,
+        @Nullable String error) {
     static final LinkStatus NONE = new LinkStatus(0, 0, List.of(), 0, null);
 
     /** Older counts say nothing about the active cluster any more. */
-    private static final long COUNTS_MILLIS_MAX = 5_000;
+    private static final long MAX_COUNT_AGE_MILLIS = 5_000;
 
-    private static final String NOT_COMPLETE = "not complete: ";
-    private static final String BACKLOG = "the backlog is being copied";
+    private static final String INCOMPLETE_PREFIX = "not complete: ";
+    private static final String BACKLOG_REASON = "the backlog is being copied";
 
-    LinkStatus failed(String reason) {
-        return new LinkStatus(untilMillis, 0, queues, moved, reason);
+    LinkStatus withError(String reason) {
+        return new LinkStatus(untilMillis, 0, queues, copiedMessages, reason);
     }
 
     /** @param node null if no node reports the link */
-    StandbyView view(
+    StandbyView toView(
             VhostName vhost,
-            VhostReplicationState stored,
+            VhostReplicationState storedState,
             @Nullable String node,
             @Nullable Switchover switchover,
             long nowMillis) {
-        String role = stored.role().name().toLowerCase(Locale.ROOT);
-        List<String> source = RemoteClusterConnection.shown(stored.source());
-        if (stored.role() != VhostReplicationState.Role.PASSIVE) {
+        String role = storedState.role().name().toLowerCase(Locale.ROOT);
+        List<String> source = RemoteClusterConnection.redact(storedState.source());
+        if (storedState.role() != VhostReplicationState.Role.PASSIVE) {
             return new StandbyView(
                     vhost.value(),
                     role,
@@ -53,46 +53,49 @@ record LinkStatus(
                     null,
                     null,
                     null,
-                    stored.history().isPromoted() ? true : null);
+                    storedState.history().isPromoted() ? true : null);
         }
-        long storedUntil = stored.copied().untilMillis();
+        long storedUntil = storedState.progress().untilMillis();
         Long lag = lag(storedUntil == 0 ? 0 : Math.max(storedUntil, untilMillis), nowMillis);
-        boolean isFresh = nowMillis - atMillis < COUNTS_MILLIS_MAX;
-        List<StandbyView.Copy> copies =
-                queues.stream().map(each -> copy(each, isFresh, nowMillis)).toList();
-        boolean isCounted = isFresh && copies.stream().allMatch(each -> each.waiting() != null);
-        String reason = fault == null && !isFresh && atMillis != 0
-                ? "the last round ended " + (nowMillis - atMillis) / 1000 + " seconds ago"
-                : fault;
+        boolean isFresh = nowMillis - roundEndMillis < MAX_COUNT_AGE_MILLIS;
+        List<StandbyView.Copy> queueViews = queues.stream()
+                .map(progress -> toQueueView(progress, isFresh, nowMillis))
+                .toList();
+        boolean hasCounts = isFresh && queueViews.stream().allMatch(copy -> copy.waiting() != null);
+        String reason = error == null && !isFresh && roundEndMillis != 0
+                ? "the last round ended " + (nowMillis - roundEndMillis) / 1000 + " seconds ago"
+                : error;
         StandbyView.Link link = new StandbyView.Link(
                 node,
-                fault != null
+                error != null
                         ? StandbyView.Link.TERMINATED
-                        : lag == null || atMillis == 0 ? StandbyView.Link.STARTING : StandbyView.Link.RUNNING,
+                        : lag == null || roundEndMillis == 0 ? StandbyView.Link.STARTING : StandbyView.Link.RUNNING,
                 lag,
-                isCounted
-                        ? copies.stream()
-                                .mapToLong(each -> Objects.requireNonNull(each.waiting()))
+                hasCounts
+                        ? queueViews.stream()
+                                .mapToLong(copy -> Objects.requireNonNull(copy.waiting()))
                                 .sum()
                         : null,
-                moved,
-                lag == null ? NOT_COMPLETE + Objects.requireNonNullElse(fault, BACKLOG) : reason,
+                copiedMessages,
+                lag == null ? INCOMPLETE_PREFIX + Objects.requireNonNullElse(error, BACKLOG_REASON) : reason,
                 switchover == null ? null : switchover.waitingFor(),
                 switchover == null ? null : switchover.error());
-        return new StandbyView(vhost.value(), role, source, link, copies);
+        return new StandbyView(vhost.value(), role, source, link, queueViews);
     }
 
-    private static StandbyView.Copy copy(CopyProgress queue, boolean isFresh, long nowMillis) {
-        QueueCopyResponse.QueueStatus counts = isFresh ? queue.counts() : null;
+    private static StandbyView.Copy toQueueView(CopyProgress queue, boolean isFresh, long nowMillis) {
+        QueueCopyResponse.QueueStatus queueStatus = isFresh ? queue.status() : null;
         return new StandbyView.Copy(
                 queue.queue(),
-                lag(queue.untilMillis(), nowMillis),
-                counts == null ? null : counts.messages(),
-                counts == null ? null : counts.waiting(),
-                queue.fault() == null && queue.untilMillis() == 0 ? NOT_COMPLETE + BACKLOG : queue.fault());
+                lag(queue.syncedUntilMillis(), nowMillis),
+                queueStatus == null ? null : queueStatus.messages(),
+                queueStatus == null ? null : queueStatus.unsent(),
+                queue.error() == null && queue.syncedUntilMillis() == 0
+                        ? INCOMPLETE_PREFIX + BACKLOG_REASON
+                        : queue.error());
     }
 
-    private static @Nullable Long lag(long until, long nowMillis) {
-        return until == 0 ? null : Math.max(0, nowMillis - until);
+    private static @Nullable Long lag(long copiedUntilMillis, long nowMillis) {
+        return copiedUntilMillis == 0 ? null : Math.max(0, nowMillis - copiedUntilMillis);
     }
 }

@@ -38,112 +38,115 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /** One vhost of this cluster, as a replication link changes it. Any thread; the methods block. */
-record LocalVhost(LinkServices node, VhostName name) {
+record LocalVhost(LinkServices services, VhostName name) {
     /** The ids of what a link sets aside begin so. */
     static final String SET_ASIDE_PREFIX = "copy-";
 
-    private static final long ANSWER_SECONDS_MAX = 30;
-    private static final int TRIES_MAX = 5;
-    private static final int PROPOSALS_MAX = 64;
+    private static final long RESPONSE_TIMEOUT_SECONDS = 30;
+    private static final int MAX_ATTEMPTS = 5;
+    private static final int MAX_IN_FLIGHT_PROPOSALS = 64;
 
     /** The next revision of a {@link VhostReplicationState}. */
     @FunctionalInterface
     interface StateUpdate {
-        VhostReplicationState of(VhostReplicationState current, ClusterImage image) throws LinkException;
+        VhostReplicationState apply(VhostReplicationState current, ClusterImage image) throws LinkException;
     }
 
     /** As this node has applied it. */
     VhostReplicationState replication() {
-        return node.store().image().replication(name);
+        return services.store().image().replication(name);
     }
 
     /** Whether all nodes of this cluster can store a {@link ReplicationLineage}. */
-    boolean keepsHistory() {
-        return new FeatureFlags(node.store().cluster()).isEnabled(Feature.REPLICATION_HISTORY);
+    boolean supportsLineage() {
+        return new FeatureFlags(services.store().cluster()).isEnabled(Feature.REPLICATION_HISTORY);
     }
 
-    ClusterImage upToDate() throws LinkException {
-        return await(node.store().clusterUpToDate());
+    ClusterImage awaitCurrentImage() throws LinkException {
+        return await(services.store().clusterUpToDate());
     }
 
     /** Tries again if somebody else changes it meanwhile. */
-    VhostReplicationState change(StateUpdate revision) throws LinkException {
-        for (int tries = 1; ; tries++) {
-            ClusterImage image = upToDate();
+    VhostReplicationState updateState(StateUpdate update) throws LinkException {
+        for (int attempt = 1; ; attempt++) {
+            ClusterImage image = awaitCurrentImage();
             VhostReplicationState current = image.definitions().replication(name);
-            VhostReplicationState next = revision.of(current, image);
-            if (!keepsHistory()) {
+            VhostReplicationState next = update.apply(current, image);
+            if (!supportsLineage()) {
                 next = next.with(ReplicationLineage.NONE);
             }
             if (next.equals(current)) {
                 return current;
             }
             next = next.withEpochBase(Math.max(next.epochBase(), EpochRanges.base(image, name)));
-            next = next.revision() == current.revision() ? next.revised() : next;
-            Outcome outcome = await(node.store().submit(new DefinitionChange.SetReplication(name, next)));
+            next = next.revision() == current.revision() ? next.nextRevision() : next;
+            Outcome outcome = await(services.store().submit(new DefinitionChange.SetReplication(name, next)));
             if (!outcome.isRefused()) {
                 return next;
-            } else if (outcome.requireRefusal().kind() != Outcome.RefusalKind.STALE || tries == TRIES_MAX) {
+            } else if (outcome.requireRefusal().kind() != Outcome.RefusalKind.STALE || attempt == MAX_ATTEMPTS) {
                 throw new LinkException(outcome.requireRefusal().reason());
             }
         }
     }
 
     /** Changes the definitions of the passive vhost. Changes of one kind are proposed together. @return the first refusal */
-    Optional<String> define(List<DefinitionChange> changes) throws LinkException {
+    Optional<String> applyDefinitions(List<DefinitionChange> changes) throws LinkException {
         List<Outcome> outcomes = new ArrayList<>();
-        Deque<CompletionStage<Outcome>> proposed = new ArrayDeque<>();
-        for (int at = 0; at < changes.size(); at++) {
-            proposed.add(node.store().submit(new DefinitionChange.Replicated(name, changes.get(at))));
-            boolean isLastOfKind = at + 1 == changes.size()
-                    || changes.get(at + 1).getClass() != changes.get(at).getClass();
-            while (proposed.size() > (isLastOfKind ? 0 : PROPOSALS_MAX)) {
-                outcomes.add(await(proposed.remove()));
+        Deque<CompletionStage<Outcome>> inFlight = new ArrayDeque<>();
+        for (int i = 0; i < changes.size(); i++) {
+            inFlight.add(services.store().submit(new DefinitionChange.Replicated(name, changes.get(i))));
+            boolean isLastOfKind = i + 1 == changes.size()
+                    || changes.get(i + 1).getClass() != changes.get(i).getClass();
+            while (inFlight.size() > (isLastOfKind ? 0 : MAX_IN_FLIGHT_PROPOSALS)) {
+                outcomes.add(await(inFlight.remove()));
             }
         }
         // A deletion may have taken the next object with it.
         return outcomes.stream()
-                .filter(each -> each.isRefused() && each.requireRefusal().kind() != Outcome.RefusalKind.NOT_FOUND)
-                .map(each -> each.requireRefusal().reason())
+                .filter(outcome ->
+                        outcome.isRefused() && outcome.requireRefusal().kind() != Outcome.RefusalKind.NOT_FOUND)
+                .map(outcome -> outcome.requireRefusal().reason())
                 .findFirst();
     }
 
-    List<QueueCopyResponse> ask(List<QueueCopyRequest.Addressed> calls) throws LinkException {
-        return await(node.leaders().ask(node.store().cluster(), name, calls, false));
+    List<QueueCopyResponse> queryLeaders(List<QueueCopyRequest.Addressed> requests) throws LinkException {
+        return await(services.leaders().dispatch(services.store().cluster(), name, requests, false));
     }
 
     /** The first of these queues that has messages, or does not tell. */
     Optional<String> firstWithMessages(Collection<String> queues) throws LinkException {
-        List<QueueCopyRequest.Addressed> calls = queues.stream()
+        List<QueueCopyRequest.Addressed> requests = queues.stream()
                 .map(each -> new QueueCopyRequest.Addressed(each, new QueueCopyRequest.Survey(0, MessageId.ZERO)))
                 .toList();
-        List<QueueCopyResponse> answers = ask(calls);
-        return IntStream.range(0, calls.size())
-                .filter(at -> !(answers.get(at) instanceof QueueCopyResponse.LiveIds held
-                        && held.live().isEmpty()))
-                .mapToObj(at -> calls.get(at).queue())
+        List<QueueCopyResponse> responses = queryLeaders(requests);
+        return IntStream.range(0, requests.size())
+                .filter(i -> !(responses.get(i) instanceof QueueCopyResponse.LiveIds liveIds
+                        && liveIds.live().isEmpty()))
+                .mapToObj(i -> requests.get(i).queue())
                 .findFirst();
     }
 
     /** Sets the messages of a queue aside from an id on, before it is deleted. */
-    void setAsideFrom(String queue, MessageId from, String reason) throws LinkException {
-        QueueCopyResponse answer = ask(List.of(
-                        new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.Survey(0, from))))
+    void setAsideFrom(String queue, MessageId fromId, String reason) throws LinkException {
+        QueueCopyResponse response = queryLeaders(
+                        List.of(new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.Survey(0, fromId))))
                 .get(0);
-        if (!(answer instanceof QueueCopyResponse.LiveIds held) || held.mode() != QueueMode.PASSIVE) {
-            throw notRead(queue, answer);
+        if (!(response instanceof QueueCopyResponse.LiveIds liveIds) || liveIds.mode() != QueueMode.PASSIVE) {
+            throw readFailure(queue, response);
         }
-        if (!held.live().isEmpty()) {
+        if (!liveIds.live().isEmpty()) {
             setAside(
                     queue,
-                    held.isLast() ? held.live() : IdRangeSet.range(held.live().first(), MessageId.LAST),
+                    liveIds.isLast()
+                            ? liveIds.live()
+                            : IdRangeSet.range(liveIds.live().first(), MessageId.LAST),
                     reason);
         }
     }
 
     /** Stores messages in the data directory of this node. They stay in their queue. */
     void setAside(String queue, IdRangeSet ids, String reason) throws LinkException {
-        ClusterImage image = node.store().cluster();
+        ClusterImage image = services.store().cluster();
         QueuePlacement placement = image.placement(new QueueName(name, queue));
         PageReader pages = new PageReader(queue, ids);
         if (placement == null || !pages.hasNext()) {
@@ -158,7 +161,7 @@ record LocalVhost(LinkServices node, VhostName name) {
                         .replace("-", "")
                         .substring(0, 12);
         try {
-            node.setAside().add(id, image.definitions().queue(placement.queue()), reason, pages);
+            services.setAside().add(id, image.definitions().queue(placement.queue()), reason, pages);
         } catch (IOException e) {
             throw new LinkException(String.valueOf(e.getMessage()));
         }
@@ -166,25 +169,25 @@ record LocalVhost(LinkServices node, VhostName name) {
 
     private final class PageReader implements SetAsideStore.Source {
         private final String queue;
-        private final IdRangeSet left;
+        private final IdRangeSet remainingIds;
 
         private List<MessageCopy> page = List.of();
 
         PageReader(String queue, IdRangeSet ids) {
             this.queue = queue;
-            this.left = ids.copy();
+            this.remainingIds = ids.copy();
         }
 
         boolean hasNext() throws LinkException {
-            while (page.isEmpty() && !left.isEmpty()) {
-                QueueCopyResponse answer = ask(List.of(
-                                new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.Read(left.copy()))))
+            while (page.isEmpty() && !remainingIds.isEmpty()) {
+                QueueCopyResponse response = queryLeaders(List.of(
+                                new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.Read(remainingIds.copy()))))
                         .get(0);
-                if (!(answer instanceof QueueCopyResponse.Page read)) {
-                    throw notRead(queue, answer);
+                if (!(response instanceof QueueCopyResponse.Page pageResponse)) {
+                    throw readFailure(queue, response);
                 }
-                page = read.copies();
-                left.removeRange(MessageId.ZERO, read.to());
+                page = pageResponse.copies();
+                remainingIds.removeRange(MessageId.ZERO, pageResponse.to());
             }
             return !page.isEmpty();
         }
@@ -194,27 +197,29 @@ record LocalVhost(LinkServices node, VhostName name) {
             List<MessageCopy> next = hasNext() ? page : List.of();
             page = List.of();
             return next.stream()
-                    .map(each -> new SetAsideStore.StoredMessage(each.message(), each.expiresAtMillis()))
+                    .map(copy -> new SetAsideStore.StoredMessage(copy.message(), copy.expiresAtMillis()))
                     .toList();
         }
     }
 
-    private static LinkException notRead(String queue, QueueCopyResponse answer) {
+    private static LinkException readFailure(String queue, QueueCopyResponse response) {
         return new LinkException("the messages of queue '" + queue + "' cannot be set aside yet: "
-                + (answer instanceof QueueCopyResponse.Refused refused ? refused.reason() : "its leader is changing"));
+                + (response instanceof QueueCopyResponse.Refused refused
+                        ? refused.reason()
+                        : "its leader is changing"));
     }
 
     static <T> T await(CompletionStage<T> stage) throws LinkException {
         try {
-            return stage.toCompletableFuture().get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+            return stage.toCompletableFuture().get(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new LinkException(
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
         } catch (TimeoutException e) {
             throw new LinkException(
-                    Causes.timedOut("request to the local cluster", Duration.ofSeconds(ANSWER_SECONDS_MAX)));
+                    Causes.timedOut("request to the local cluster", Duration.ofSeconds(RESPONSE_TIMEOUT_SECONDS)));
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             throw new LinkException("this node is stopping");
         }
     }

@@ -12,48 +12,48 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Sends a {@link PairRequest} to the other cluster, and reads its answer. One thread; the methods block. */
-record PairClient(RemoteClusterConnection other) {
+record PairClient(RemoteClusterConnection remote) {
     /** How release 1.0.0 refuses all of these requests. */
-    private static final String UNKNOWN = "a replication request of type";
+    private static final String UNKNOWN_TYPE_ERROR = "a replication request of type";
 
     /** A cluster that does not know reports ignores them. */
-    void report(PairRequest.Report report) throws LinkException {
-        ask(report, in -> true);
+    void sendReport(PairRequest.Report report) throws LinkException {
+        send(report, in -> true);
     }
 
     /** Whether each auto-delete queue has consumers. It lacks those of which that is not known. */
-    Map<String, Boolean> consumed() throws LinkException {
+    Map<String, Boolean> fetchConsumerPresence() throws LinkException {
         Map<String, Boolean> queues = new LinkedHashMap<>();
-        ask(
+        send(
                         new PairRequest.ConsumerPresence(),
-                        in -> in.getList(from -> Map.entry(from.getShortText(), from.getFlag())))
-                .ifPresent(all -> all.forEach(each -> queues.put(each.getKey(), each.getValue())));
+                        in -> in.getList(reader -> Map.entry(reader.getShortText(), reader.getFlag())))
+                .ifPresent(entries -> entries.forEach(entry -> queues.put(entry.getKey(), entry.getValue())));
         return queues;
     }
 
-    List<String> queues(String after) throws LinkException {
-        return ask(new PairRequest.ListQueues(after), in -> in.getList(RecordReader::getShortText))
-                .orElseThrow(PairClient::tooOld);
+    List<String> listQueues(String after) throws LinkException {
+        return send(new PairRequest.ListQueues(after), in -> in.getList(RecordReader::getShortText))
+                .orElseThrow(PairClient::unsupportedError);
     }
 
-    QueueCopyResponse checksums(String queue, IdRangeSet ids) throws LinkException {
-        return ask(new PairRequest.Checksum(queue, ids), QueueCopyCodec::readAnswer)
-                .orElseThrow(PairClient::tooOld);
+    QueueCopyResponse fetchChecksums(String queue, IdRangeSet ids) throws LinkException {
+        return send(new PairRequest.Checksum(queue, ids), QueueCopyCodec::readResponse)
+                .orElseThrow(PairClient::unsupportedError);
     }
 
-    private static LinkException tooOld() {
+    private static LinkException unsupportedError() {
         return new LinkException("the active cluster cannot compute checksums, because it has nodes of release 1.0.0."
                 + " Nothing was compared. Upgrade all its nodes; replication is not affected");
     }
 
     /** Empty if the other cluster is too old for the request. */
-    private <T> Optional<T> ask(PairRequest request, Function<RecordReader, T> answer) throws LinkException {
+    private <T> Optional<T> send(PairRequest request, Function<RecordReader, T> decoder) throws LinkException {
         try {
-            RecordReader in = new RecordReader(other.exchange(request.encode()));
+            RecordReader in = new RecordReader(remote.sendRaw(request.encode()));
             String refusal = in.getOptionalText();
             if (refusal == null) {
-                return Optional.of(answer.apply(in));
-            } else if (refusal.contains(UNKNOWN) || refusal.equals(PairServer.FLAG_IS_OFF)) {
+                return Optional.of(decoder.apply(in));
+            } else if (refusal.contains(UNKNOWN_TYPE_ERROR) || refusal.equals(PairServer.FLAG_DISABLED_ERROR)) {
                 return Optional.empty();
             }
             throw new LinkException("the other cluster refused the request: " + refusal);

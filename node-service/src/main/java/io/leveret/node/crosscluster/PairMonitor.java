@@ -25,36 +25,37 @@ import org.slf4j.LoggerFactory;
  */
 final class PairMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(PairMonitor.class);
-    private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long STEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** The other cluster logs each refused login. */
-    private static final long REFUSED_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long REFUSED_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** In place of the id of the cluster that this one has probed. */
-    private static final String PROBED = "probed";
+    private static final String PROBE_CLUSTER_ID = "probed";
 
     private final LocalVhost local;
-    private final RemoteClusterStatusCache sightings;
-    private final Supplier<StandbyView.@Nullable Link> link;
-    private final BlockingThread thread = new BlockingThread("replication-watch", this::broken);
+    private final RemoteClusterStatusCache statusCache;
+    private final Supplier<StandbyView.@Nullable Link> linkState;
+    private final BlockingThread thread = new BlockingThread("replication-watch", this::onUnexpectedError);
     private volatile boolean isStopped;
 
-    private @Nullable RemoteClusterConnection other;
-    private List<String> source = List.of();
+    private @Nullable RemoteClusterConnection remote;
+    private List<String> sourceUris = List.of();
     private VhostReplicationState.@Nullable Role role;
-    private long dueNanos;
+    private long nextContactNanos;
     private int failures;
-    private boolean areBothActive;
+    private boolean isDualActive;
 
     /** The name of the cluster at the last step; null unless the vhost was active then. */
     private @Nullable String clusterName;
 
-    /** @param link the state of the replication link, which runs on this node too */
-    PairMonitor(LocalVhost local, RemoteClusterStatusCache sightings, Supplier<StandbyView.@Nullable Link> link) {
+    /** @param linkState the state of the replication link, which runs on this node too */
+    PairMonitor(
+            LocalVhost local, RemoteClusterStatusCache statusCache, Supplier<StandbyView.@Nullable Link> linkState) {
         this.local = local;
-        this.sightings = sightings;
-        this.link = link;
+        this.statusCache = statusCache;
+        this.linkState = linkState;
     }
 
     void start() {
@@ -71,102 +72,102 @@ final class PairMonitor {
         if (isStopped) {
             return;
         }
-        VhostReplicationState own = local.replication();
-        long now = local.node().clock().nanoTime();
-        if (!own.source().equals(source) || own.role() != role) {
+        VhostReplicationState localState = local.replication();
+        long now = local.services().clock().nanoTime();
+        if (!localState.source().equals(sourceUris) || localState.role() != role) {
             disconnect();
-            source = own.source();
-            role = own.role();
-            dueNanos = now;
+            sourceUris = localState.source();
+            role = localState.role();
+            nextContactNanos = now;
         }
         try {
-            keepFederationName();
-            if (!source.isEmpty() && now - dueNanos >= 0) {
-                contact(own, now);
+            updateFederationName();
+            if (!sourceUris.isEmpty() && now - nextContactNanos >= 0) {
+                contact(localState, now);
             }
         } catch (LinkException e) {
             LOG.debug("vhost '{}': no contact with the other cluster: {}", local.name(), e.getMessage());
             failures++;
             disconnect();
         }
-        again(STEP_NANOS);
+        scheduleStep(STEP_INTERVAL_NANOS);
     }
 
-    private void again(long nanos) {
-        local.node().timers().schedule(this::start, nanos);
+    private void scheduleStep(long delayNanos) {
+        local.services().timers().schedule(this::start, delayNanos);
     }
 
-    private void contact(VhostReplicationState own, long now) throws LinkException {
-        dueNanos = now + (own.role() == VhostReplicationState.Role.PASSIVE ? 0 : PROBE_NANOS);
-        if (other == null) {
+    private void contact(VhostReplicationState localState, long now) throws LinkException {
+        nextContactNanos = now + (localState.role() == VhostReplicationState.Role.PASSIVE ? 0 : PROBE_INTERVAL_NANOS);
+        if (remote == null) {
             try {
-                other = RemoteClusterConnection.connect(
-                        source, local.name(), failures, local.node().clock());
+                remote = RemoteClusterConnection.connect(
+                        sourceUris, local.name(), failures, local.services().clock());
             } catch (LinkException e) {
-                dueNanos = e.isUnreachable() ? dueNanos : now + REFUSED_NANOS;
+                nextContactNanos = e.isUnreachable() ? nextContactNanos : now + REFUSED_BACKOFF_NANOS;
                 throw e;
             }
         }
-        if (own.role() == VhostReplicationState.Role.PASSIVE) {
-            report(other, own);
+        if (localState.role() == VhostReplicationState.Role.PASSIVE) {
+            report(remote, localState);
         } else {
-            probe(other);
+            probe(remote);
         }
     }
 
-    private void report(RemoteClusterConnection active, VhostReplicationState own) throws LinkException {
-        StandbyView.Link state = link.get();
+    private void report(RemoteClusterConnection activeCluster, VhostReplicationState localState) throws LinkException {
+        StandbyView.Link state = linkState.get();
         if (state != null) {
             // Its advice is for this cluster, and is shown in the other one.
             String reason = state.reason() == null ? null : "on the follower: " + state.reason();
-            new PairClient(active).report(report(own, state.state(), state.lagMillis(), reason));
+            new PairClient(activeCluster).sendReport(report(localState, state.state(), state.lagMillis(), reason));
         }
-        VhostSiteInfo site = active.ask(new LinkRequest.Hello()).site();
+        VhostSiteInfo site = activeCluster.send(new LinkRequest.Hello()).site();
         // Consumers of another history must not end a queue whose messages exist only here.
-        if (site.role() != VhostReplicationState.Role.PASSIVE && site.fault(own) == null) {
-            QueueInspector.copyConsumed(local, active);
+        if (site.role() != VhostReplicationState.Role.PASSIVE && site.incompatibilityReason(localState) == null) {
+            QueueInspector.syncConsumerPresence(local, activeCluster);
         }
     }
 
     /** This side is active before and after the other one's answer, in one term, so both were active at that moment. */
-    private void probe(RemoteClusterConnection asked) throws LinkException {
-        VhostReplicationState before = local.upToDate().definitions().replication(local.name());
-        VhostSiteInfo site = asked.ask(new LinkRequest.Hello()).site();
-        ClusterImage image = local.upToDate();
-        VhostReplicationState own = image.definitions().replication(local.name());
-        boolean wereBothActive = areBothActive;
-        areBothActive =
-                Stream.of(before.role(), site.role(), own.role()).noneMatch(VhostReplicationState.Role.PASSIVE::equals)
-                        && own.pair().equals(before.pair())
-                        && site.pair().isSame(own.pair())
-                        // A DNS name may lead here after a failover.
-                        && !site.isIn(image);
-        if (!areBothActive) {
-            sightings.forget(local.name(), PROBED);
+    private void probe(RemoteClusterConnection remoteCluster) throws LinkException {
+        VhostReplicationState before = local.awaitCurrentImage().definitions().replication(local.name());
+        VhostSiteInfo site = remoteCluster.send(new LinkRequest.Hello()).site();
+        ClusterImage image = local.awaitCurrentImage();
+        VhostReplicationState localState = image.definitions().replication(local.name());
+        boolean wasDualActive = isDualActive;
+        isDualActive = Stream.of(before.role(), site.role(), localState.role())
+                        .noneMatch(VhostReplicationState.Role.PASSIVE::equals)
+                && localState.pair().equals(before.pair())
+                && site.pair().isSame(localState.pair())
+                // A DNS name may lead here after a failover.
+                && !site.belongsTo(image);
+        if (!isDualActive) {
+            statusCache.remove(local.name(), PROBE_CLUSTER_ID);
             return;
         }
-        String shown = String.join(", ", RemoteClusterConnection.shown(source));
-        if (!wereBothActive) {
-            LOG.warn("{}", RemoteClusterStatus.bothActive(local.name().value(), shown));
+        String redactedUris = String.join(", ", RemoteClusterConnection.redact(sourceUris));
+        if (!wasDualActive) {
+            LOG.warn("{}", RemoteClusterStatus.dualActiveWarning(local.name().value(), redactedUris));
         }
-        sightings.note(
+        statusCache.put(
                 local.name(),
-                new PairRequest.Report(PROBED, shown, "", "", null, null),
-                local.node().clock().nanoTime());
-        new PairClient(asked).report(report(own, "", null, null));
+                new PairRequest.Report(PROBE_CLUSTER_ID, redactedUris, "", "", null, null),
+                local.services().clock().nanoTime());
+        new PairClient(remoteCluster).sendReport(report(localState, "", null, null));
     }
 
     private PairRequest.Report report(
-            VhostReplicationState own, String state, @Nullable Long lagMillis, @Nullable String reason) {
-        DefinitionsImage image = local.node().store().image();
+            VhostReplicationState localState, String state, @Nullable Long lagMillis, @Nullable String reason) {
+        DefinitionsImage image = local.services().store().image();
         String name = image.clusterName();
         String id = String.valueOf(image.globalParameters().getOrDefault(BootstrapDefinitions.CLUSTER_ID, name));
-        return new PairRequest.Report(id, name, own.pair().id(), state, lagMillis, reason);
+        return new PairRequest.Report(id, name, localState.pair().id(), state, lagMillis, reason);
     }
 
     /** See {@link VhostSettings#federationName}. As outside of a pair, it changes when the active cluster is renamed. */
-    private void keepFederationName() throws LinkException {
-        ClusterImage image = local.node().store().cluster();
+    private void updateFederationName() throws LinkException {
+        ClusterImage image = local.services().store().cluster();
         DefinitionsImage definitions = image.definitions();
         if (definitions.role(local.name()) != VhostReplicationState.Role.ACTIVE
                 || !new FeatureFlags(image).isEnabled(Feature.STANDBY_VERIFY)) {
@@ -176,24 +177,24 @@ final class PairMonitor {
         String name = definitions.clusterName();
         VhostSettings settings = definitions.vhostSettings(local.name());
         if (settings.federationName() == null || (clusterName != null && !clusterName.equals(name))) {
-            LocalVhost.await(local.node()
+            LocalVhost.await(local.services()
                     .store()
                     .submit(new DefinitionChange.SetVhostSettings(local.name(), settings.withFederationName(name))));
         }
         clusterName = name;
     }
 
-    private void broken(Throwable cause) {
+    private void onUnexpectedError(Throwable cause) {
         LOG.error("vhost '{}': the contact with the other cluster failed unexpectedly", local.name(), cause);
         disconnect();
-        again(REFUSED_NANOS);
+        scheduleStep(REFUSED_BACKOFF_NANOS);
     }
 
     private void disconnect() {
-        RemoteClusterConnection connection = other;
-        other = null;
-        areBothActive = false;
-        sightings.forget(local.name(), PROBED);
+        RemoteClusterConnection connection = remote;
+        remote = null;
+        isDualActive = false;
+        statusCache.remove(local.name(), PROBE_CLUSTER_ID);
         if (connection != null) {
             connection.close();
         }

@@ -17,33 +17,34 @@ sealed interface PairRequest {
     /** The types below it are those of {@link LinkRequest}. */
     int FIRST_TYPE = 32;
 
-    int TEXT_CHARS_MAX = 1000;
-    int QUEUES_MAX = 1000;
-    int RUNS_MAX = 8192;
+    int MAX_TEXT_LENGTH = 1000;
+    int MAX_QUEUES = 1000;
+    int MAX_ID_RANGES = 8192;
 
     /**
      * Tells how the sender is.
      *
-     * @param cluster its id
+     * @param clusterId its id
      * @param state of its link; empty if the sender is active
      */
     record Report(
-            String cluster,
+            String clusterId,
             String name,
-            String pair,
+            String pairId,
             String state,
             @Nullable Long lagMillis,
-            @Nullable String reason) implements PairRequest {
+            @Nullable String reason)
+            implements PairRequest {
         public Report {
-            cluster = cut(cluster);
-            name = cut(name);
-            pair = cut(pair);
-            state = cut(state);
-            reason = reason == null ? null : cut(reason);
+            clusterId = truncate(clusterId);
+            name = truncate(name);
+            pairId = truncate(pairId);
+            state = truncate(state);
+            reason = reason == null ? null : truncate(reason);
         }
 
-        private static String cut(String text) {
-            return text.length() > TEXT_CHARS_MAX ? text.substring(0, TEXT_CHARS_MAX) : text;
+        private static String truncate(String text) {
+            return text.length() > MAX_TEXT_LENGTH ? text.substring(0, MAX_TEXT_LENGTH) : text;
         }
 
         boolean isActive() {
@@ -54,13 +55,13 @@ sealed interface PairRequest {
     /** Asks which auto-delete queues have consumers. */
     record ConsumerPresence() implements PairRequest {}
 
-    /** Asks for the names of the first {@link #QUEUES_MAX} replicated queues after this one. */
+    /** Asks for the names of the first {@link #MAX_QUEUES} replicated queues after this one. */
     record ListQueues(String after) implements PairRequest {}
 
     /** Asks for the checksums of the oldest messages among the ids. */
     record Checksum(String queue, IdRangeSet ids) implements PairRequest {}
 
-    static boolean isOne(byte[] bytes) {
+    static boolean isPairRequest(byte[] bytes) {
         return bytes.length > 1 && bytes[0] == VERSION && bytes[1] >= FIRST_TYPE;
     }
 
@@ -69,10 +70,10 @@ sealed interface PairRequest {
         out.putByte(VERSION);
         if (this instanceof Report report) {
             out.putByte(FIRST_TYPE);
-            List.of(report.cluster(), report.name(), report.pair(), report.state())
+            List.of(report.clusterId(), report.name(), report.pairId(), report.state())
                     .forEach(out::putText);
             Long lag = report.lagMillis();
-            out.putVar(lag == null ? 0 : lag + 1);
+            out.putVarint(lag == null ? 0 : lag + 1);
             out.putOptionalText(report.reason());
         } else if (this instanceof ListQueues queues) {
             out.putByte(FIRST_TYPE + 2);
@@ -80,7 +81,7 @@ sealed interface PairRequest {
         } else if (this instanceof Checksum checksum) {
             out.putByte(FIRST_TYPE + 3);
             out.putShortText(checksum.queue());
-            out.putRuns(checksum.ids());
+            out.putRanges(checksum.ids());
         } else {
             out.putByte(FIRST_TYPE + 1);
         }
@@ -92,21 +93,22 @@ sealed interface PairRequest {
         RecordReader in = new RecordReader(bytes, 1, bytes.length - 1);
         int type = in.getByte();
         PairRequest request = switch (type - FIRST_TYPE) {
-            case 0 -> new Report(in.getText(), in.getText(), in.getText(), in.getText(), lag(in), in.getOptionalText());
+            case 0 ->
+                new Report(in.getText(), in.getText(), in.getText(), in.getText(), readLag(in), in.getOptionalText());
             case 1 -> new ConsumerPresence();
             case 2 -> new ListQueues(in.getShortText());
-            case 3 -> new Checksum(in.getShortText(), in.getRuns());
+            case 3 -> new Checksum(in.getShortText(), in.getRanges());
             default -> throw CodecException.unknown("a replication request of type", type);
         };
         in.expectEnd();
-        if (request instanceof Checksum checksum && checksum.ids().runCount() > RUNS_MAX) {
+        if (request instanceof Checksum checksum && checksum.ids().rangeCount() > MAX_ID_RANGES) {
             throw new CodecException("a request for checksums has too many runs of ids");
         }
         return request;
     }
 
-    private static @Nullable Long lag(RecordReader in) {
-        long stored = in.getVar();
-        return stored <= 0 ? null : stored - 1;
+    private static @Nullable Long readLag(RecordReader in) {
+        long encoded = in.getVarint();
+        return encoded <= 0 ? null : encoded - 1;
     }
 }

@@ -13,56 +13,58 @@ import java.util.function.Consumer;
 /** Answers a {@link PairRequest}. Any thread. Bound: one request for each channel of an administrator. */
 final class PairServer implements AutoCloseable {
     /** The other cluster recognises this text. */
-    static final String FLAG_IS_OFF = "its feature flag " + Feature.STANDBY_VERIFY.flag() + " is disabled";
+    static final String FLAG_DISABLED_ERROR = "its feature flag " + Feature.STANDBY_VERIFY.flag() + " is disabled";
 
-    private static final int WAITING_MAX = 10_000;
+    private static final int MAX_QUEUED_REQUESTS = 10_000;
 
-    private final LinkServices node;
-    private final RemoteClusterStatusCache sightings;
-    private final WorkerPool worker = new WorkerPool("replication-checks", 1, WAITING_MAX);
+    private final LinkServices services;
+    private final RemoteClusterStatusCache statusCache;
+    private final WorkerPool worker = new WorkerPool("replication-checks", 1, MAX_QUEUED_REQUESTS);
 
-    PairServer(LinkServices node, RemoteClusterStatusCache sightings) {
-        this.node = node;
-        this.sightings = sightings;
+    PairServer(LinkServices services, RemoteClusterStatusCache statusCache) {
+        this.services = services;
+        this.statusCache = statusCache;
     }
 
     /** The stage does not fail: a refusal is an answer. */
-    CompletionStage<byte[]> answer(VhostName vhost, byte[] request) {
-        return node.store()
+    CompletionStage<byte[]> handle(VhostName vhost, byte[] request) {
+        return services.store()
                 .clusterUpToDate()
-                .thenComposeAsync(image -> answer(new QueueInspector(node, image, vhost), request), worker)
-                .thenApplyAsync(PairServer::encoded, worker)
-                .exceptionally(LinkServer::refusal);
+                .thenComposeAsync(image -> handle(new QueueInspector(services, image, vhost), request), worker)
+                .thenApplyAsync(PairServer::encodeResponse, worker)
+                .exceptionally(LinkServer::toRefusal);
     }
 
-    private CompletionStage<Consumer<RecordWriter>> answer(QueueInspector queues, byte[] bytes) {
+    private CompletionStage<Consumer<RecordWriter>> handle(QueueInspector inspector, byte[] bytes) {
         PairRequest request = PairRequest.decode(bytes);
         if (request instanceof PairRequest.Report report) {
-            VhostReplicationState own = queues.image().definitions().replication(queues.vhost());
-            if (!report.isActive() || own.pair().isSame(new VhostReplicationState.Pair(report.pair(), 0))) {
-                sightings.note(queues.vhost(), report, node.clock().nanoTime());
+            VhostReplicationState localState = inspector.image().definitions().replication(inspector.vhost());
+            if (!report.isActive() || localState.pair().isSame(new VhostReplicationState.Pair(report.pairId(), 0))) {
+                statusCache.put(inspector.vhost(), report, services.clock().nanoTime());
             }
             return CompletableFuture.completedFuture(out -> {});
-        } else if (!queues.isEnabled()) {
-            return CompletableFuture.failedFuture(new LinkException(FLAG_IS_OFF));
-        } else if (request instanceof PairRequest.ListQueues listed) {
+        } else if (!inspector.isEnabled()) {
+            return CompletableFuture.failedFuture(new LinkException(FLAG_DISABLED_ERROR));
+        } else if (request instanceof PairRequest.ListQueues listRequest) {
             return CompletableFuture.completedFuture(
-                    out -> out.putList(queues.namesAfter(listed.after()), RecordWriter::putShortText));
+                    out -> out.putList(inspector.namesAfter(listRequest.after()), RecordWriter::putShortText));
         } else if (request instanceof PairRequest.Checksum checksum) {
-            return queues.checksums(checksum.queue(), checksum.ids())
-                    .thenApply(answer -> out -> QueueCopyCodec.write(out, answer));
+            return inspector
+                    .checksums(checksum.queue(), checksum.ids())
+                    .thenApply(response -> out -> QueueCopyCodec.write(out, response));
         }
-        return queues.consumed()
-                .thenApply(all -> out -> out.putList(all.entrySet(), (to, each) -> {
-                    to.putShortText(each.getKey());
-                    to.putFlag(each.getValue());
+        return inspector
+                .consumerPresence()
+                .thenApply(presenceByQueue -> out -> out.putList(presenceByQueue.entrySet(), (writer, entry) -> {
+                    writer.putShortText(entry.getKey());
+                    writer.putFlag(entry.getValue());
                 }));
     }
 
-    private static byte[] encoded(Consumer<RecordWriter> answer) {
+    private static byte[] encodeResponse(Consumer<RecordWriter> response) {
         RecordWriter out = new RecordWriter();
         out.putOptionalText(null);
-        answer.accept(out);
+        response.accept(out);
         return out.toByteArray();
     }
 

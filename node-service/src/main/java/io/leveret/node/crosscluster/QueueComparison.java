@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueComparison {
     private static final int CURSOR_VERSION = 1;
-    private static final int CURSOR_CHARS_MAX = 8192;
-    private static final int REASON_CHARS_MAX = 500;
+    private static final int MAX_CURSOR_LENGTH = 8192;
+    private static final int MAX_REASON_LENGTH = 500;
 
     /** The answers of the passive and the active leader. If the first has refused, both are its refusal. */
-    record PagePair(QueueCopyResponse here, QueueCopyResponse there) {}
+    record PagePair(QueueCopyResponse passive, QueueCopyResponse active) {}
 
     /** Asks both sides for the oldest messages among the ids. */
     @FunctionalInterface
@@ -44,17 +44,22 @@ final class QueueComparison {
 
     /** The ids of a page that one side has alone. The incarnation of a queue is 0 where it does not exist. */
     private record Difference(
-            MessageId to, MessageId last, IdRangeSet onlyHere, IdRangeSet onlyThere, long here, long there) {
-        boolean isOfOneSide() {
-            return (here == 0) != (there == 0);
+            MessageId to,
+            MessageId last,
+            IdRangeSet passiveOnly,
+            IdRangeSet activeOnly,
+            long passiveIncarnation,
+            long activeIncarnation) {
+        boolean isOneSided() {
+            return (passiveIncarnation == 0) != (activeIncarnation == 0);
         }
     }
 
     final String name;
-    private MessageId after = MessageId.ZERO;
+    private MessageId lastComparedId = MessageId.ZERO;
 
     /** {@link MessageId#LAST} before the first page. */
-    private MessageId end = MessageId.LAST;
+    private MessageId endId = MessageId.LAST;
 
     private long compared;
     private long different;
@@ -64,153 +69,164 @@ final class QueueComparison {
     private Finding finding = Finding.NONE;
     private @Nullable String reason;
 
-    private IdRangeSet onlyHere = new IdRangeSet();
-    private IdRangeSet onlyThere = new IdRangeSet();
+    private IdRangeSet passiveOnly = new IdRangeSet();
+    private IdRangeSet activeOnly = new IdRangeSet();
 
     /** The page that has found the queue on one side only. */
-    private @Nullable Difference oneSided;
+    private @Nullable Difference oneSidedPage;
 
     QueueComparison(String name) {
         this.name = name;
     }
 
-    boolean isRead() {
-        return after.compareTo(end) >= 0;
+    boolean isFullyRead() {
+        return lastComparedId.compareTo(endId) >= 0;
     }
 
     boolean hasSuspects() {
-        return oneSided != null || !onlyHere.isEmpty() || !onlyThere.isEmpty();
+        return oneSidedPage != null || !passiveOnly.isEmpty() || !activeOnly.isEmpty();
     }
 
     /** Compares the next page. @return the number of new suspects */
     long readNext(PageReader reader) throws LinkException {
-        Difference page = compare(reader, IdRangeSet.range(after.next(), end));
+        Difference page = compare(reader, IdRangeSet.range(lastComparedId.next(), endId));
         if (page == null) {
             return 0;
         }
-        if (end.equals(MessageId.LAST)) {
-            end = page.last;
-            oneSided = page.isOfOneSide() ? page : null;
-            if (page.here == 0 && page.there == 0) {
-                find(Finding.DELETED, "neither cluster has the queue");
+        if (endId.equals(MessageId.LAST)) {
+            endId = page.last;
+            oneSidedPage = page.isOneSided() ? page : null;
+            if (page.passiveIncarnation == 0 && page.activeIncarnation == 0) {
+                recordFinding(Finding.DELETED, "neither cluster has the queue");
             }
         }
-        after = page.to.min(end);
-        onlyHere.addAll(page.onlyHere);
-        onlyThere.addAll(page.onlyThere);
-        return page.onlyHere.size() + page.onlyThere.size();
+        lastComparedId = page.to.min(endId);
+        passiveOnly.addAll(page.passiveOnly);
+        activeOnly.addAll(page.activeOnly);
+        return page.passiveOnly.size() + page.activeOnly.size();
     }
 
     /** Reads the suspects again, and keeps those that are still on the same side alone. */
     void recheck(PageReader reader) throws LinkException {
-        IdRangeSet left = onlyHere.copy();
-        left.addAll(onlyThere);
-        long open = left.size() + compared;
-        IdRangeSet stillHere = new IdRangeSet();
-        IdRangeSet stillThere = new IdRangeSet();
+        IdRangeSet remaining = passiveOnly.copy();
+        remaining.addAll(activeOnly);
+        long totalBeforeRecheck = remaining.size() + compared;
+        IdRangeSet stillPassiveOnly = new IdRangeSet();
+        IdRangeSet stillActiveOnly = new IdRangeSet();
         do {
-            Difference page = compare(reader, left.copy());
+            Difference page = compare(reader, remaining.copy());
             if (page == null) {
                 return;
             }
-            if (oneSided != null && (page.here != oneSided.here || page.there != oneSided.there)) {
-                oneSided = null;
+            if (oneSidedPage != null
+                    && (page.passiveIncarnation != oneSidedPage.passiveIncarnation
+                            || page.activeIncarnation != oneSidedPage.activeIncarnation)) {
+                oneSidedPage = null;
             }
-            stillHere.addAll(page.onlyHere.intersection(onlyHere));
-            stillThere.addAll(page.onlyThere.intersection(onlyThere));
-            left.removeRange(MessageId.ZERO, page.to);
-        } while (!left.isEmpty());
-        onlyHere = stillHere;
-        onlyThere = stillThere;
-        skipped += open - compared - stillHere.size() - stillThere.size();
+            stillPassiveOnly.addAll(page.passiveOnly.intersection(passiveOnly));
+            stillActiveOnly.addAll(page.activeOnly.intersection(activeOnly));
+            remaining.removeRange(MessageId.ZERO, page.to);
+        } while (!remaining.isEmpty());
+        passiveOnly = stillPassiveOnly;
+        activeOnly = stillActiveOnly;
+        skipped += totalBeforeRecheck - compared - stillPassiveOnly.size() - stillActiveOnly.size();
     }
 
     /** Counts the messages that both sides have. Null if a leader has refused, which ends the comparison. */
     private @Nullable Difference compare(PageReader reader, IdRangeSet ids) throws LinkException {
         PagePair pages = reader.read(name, ids);
-        if (!(pages.here instanceof QueueCopyResponse.Checksums here
-                && pages.there instanceof QueueCopyResponse.Checksums there)) {
-            find(
+        if (!(pages.passive instanceof QueueCopyResponse.Checksums passivePage
+                && pages.active instanceof QueueCopyResponse.Checksums activePage)) {
+            recordFinding(
                     Finding.UNVERIFIED,
-                    (pages.here instanceof QueueCopyResponse.Checksums ? "in the active cluster " : "here ")
-                            + (pages.there instanceof QueueCopyResponse.Refused refused
+                    (pages.passive instanceof QueueCopyResponse.Checksums ? "in the active cluster " : "here ")
+                            + (pages.active instanceof QueueCopyResponse.Refused refused
                                     ? refused.reason()
                                     : "its leader gives no checksums"));
-            after = end;
+            lastComparedId = endId;
             dropSuspects();
             return null;
         }
-        MessageId to = here.to().min(there.to());
+        MessageId to = passivePage.to().min(activePage.to());
         if (!ids.isEmpty() && to.compareTo(ids.first()) < 0) {
             throw new LinkException("malformed response from the other cluster: an empty page of checksums");
         }
-        Map<MessageId, Long> copies = new TreeMap<>();
-        within(here, to).forEach(each -> copies.put(each.id(), each.checksum()));
-        IdRangeSet lacking = new IdRangeSet();
-        for (QueueCopyResponse.MessageChecksum each : within(there, to)) {
-            Long copy = copies.remove(each.id());
-            if (copy == null) {
-                lacking.add(each.id());
+        Map<MessageId, Long> passiveChecksums = new TreeMap<>();
+        checksumsUpTo(passivePage, to).forEach(checksum -> passiveChecksums.put(checksum.id(), checksum.checksum()));
+        IdRangeSet missingIds = new IdRangeSet();
+        for (QueueCopyResponse.MessageChecksum checksum : checksumsUpTo(activePage, to)) {
+            Long passiveChecksum = passiveChecksums.remove(checksum.id());
+            if (passiveChecksum == null) {
+                missingIds.add(checksum.id());
             } else {
                 compared++;
-                if (copy != each.checksum()) {
+                if (passiveChecksum != checksum.checksum()) {
                     different++;
-                    find(Finding.DIFFERENT, "messages with the same id have other contents");
+                    recordFinding(Finding.DIFFERENT, "messages with the same id have other contents");
                 }
             }
         }
         return new Difference(
                 to,
-                Collections.max(List.of(here.last(), there.last())),
-                IdRangeSet.of(copies.keySet().toArray(MessageId[]::new)),
-                lacking,
-                here.incarnation(),
-                there.incarnation());
+                Collections.max(List.of(passivePage.last(), activePage.last())),
+                IdRangeSet.of(passiveChecksums.keySet().toArray(MessageId[]::new)),
+                missingIds,
+                passivePage.incarnation(),
+                activePage.incarnation());
     }
 
-    private static List<QueueCopyResponse.MessageChecksum> within(QueueCopyResponse.Checksums page, MessageId to) {
-        return page.sums().stream().filter(each -> each.id().compareTo(to) <= 0).toList();
+    private static List<QueueCopyResponse.MessageChecksum> checksumsUpTo(
+            QueueCopyResponse.Checksums page, MessageId to) {
+        return page.checksums().stream()
+                .filter(checksum -> checksum.id().compareTo(to) <= 0)
+                .toList();
     }
 
     /** The link has not caught up, so the suspects may still be on their way. */
-    void giveUp(String why) {
-        countSuspects(Finding.BEHIND, why);
+    void markBehind(String explanation) {
+        countSuspects(Finding.BEHIND, explanation);
     }
 
     /** The suspects that are left are differences. */
-    void confirm() {
-        String what = oneSided != null
-                ? oneSided.here == 0 ? "the queue is missing here" : "the active cluster does not have the queue"
-                : onlyThere.isEmpty() ? "the copy has messages that the active queue lacks" : "the copy lacks messages";
-        countSuspects(Finding.DIFFERENT, what);
+    void confirmSuspects() {
+        String description = oneSidedPage != null
+                ? oneSidedPage.passiveIncarnation == 0
+                        ? "the queue is missing here"
+                        : "the active cluster does not have the queue"
+                : activeOnly.isEmpty()
+                        ? "the copy has messages that the active queue lacks"
+                        : "the copy lacks messages";
+        countSuspects(Finding.DIFFERENT, description);
     }
 
-    private void countSuspects(Finding as, String why) {
+    private void countSuspects(Finding result, String explanation) {
         if (hasSuspects()) {
-            find(as, why);
-            missing += onlyThere.size();
-            extra += onlyHere.size();
+            recordFinding(result, explanation);
+            missing += activeOnly.size();
+            extra += passiveOnly.size();
             dropSuspects();
         }
     }
 
     private void dropSuspects() {
-        onlyHere = new IdRangeSet();
-        onlyThere = new IdRangeSet();
-        oneSided = null;
+        passiveOnly = new IdRangeSet();
+        activeOnly = new IdRangeSet();
+        oneSidedPage = null;
     }
 
-    private void find(Finding next, String why) {
-        if (next.compareTo(finding) > 0) {
-            finding = next;
-            reason = why.length() > REASON_CHARS_MAX ? why.substring(0, REASON_CHARS_MAX) : why;
+    private void recordFinding(Finding newFinding, String explanation) {
+        if (newFinding.compareTo(finding) > 0) {
+            finding = newFinding;
+            reason = explanation.length() > MAX_REASON_LENGTH
+                    ? explanation.substring(0, MAX_REASON_LENGTH)
+                    : explanation;
         }
     }
 
-    VerificationView.Queue view() {
+    VerificationView.Queue toView() {
         String result = switch (finding) {
             case NONE ->
-                !isRead()
+                !isFullyRead()
                         ? VerificationView.UNVERIFIED
                         : compared == 0 ? VerificationView.EMPTY : VerificationView.EQUAL;
             case DELETED -> VerificationView.DELETED;
@@ -222,41 +238,41 @@ final class QueueComparison {
     }
 
     /** All but the suspects, of which none is left after a step. */
-    String cursor() {
+    String toCursor() {
         RecordWriter out = new RecordWriter();
         out.putByte(CURSOR_VERSION);
         out.putShortText(name);
-        out.putId(after);
-        out.putId(end);
-        LongStream.of(compared, different, missing, extra, skipped).forEach(out::putVar);
+        out.putId(lastComparedId);
+        out.putId(endId);
+        LongStream.of(compared, different, missing, extra, skipped).forEach(out::putVarint);
         out.putByte(finding.ordinal());
         out.putOptionalText(reason);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(out.sealed());
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(out.finishWithChecksum());
     }
 
-    static QueueComparison ofCursor(String cursor) throws LinkException {
-        String invalid = "the cursor is not one that the last step has returned";
+    static QueueComparison fromCursor(String cursor) throws LinkException {
+        String errorMessage = "the cursor is not one that the last step has returned";
         try {
-            if (cursor.length() > CURSOR_CHARS_MAX) {
-                throw new LinkException(invalid);
+            if (cursor.length() > MAX_CURSOR_LENGTH) {
+                throw new LinkException(errorMessage);
             }
-            RecordReader in = RecordReader.ofSealed(Base64.getUrlDecoder().decode(cursor));
+            RecordReader in = RecordReader.ofChecksummed(Base64.getUrlDecoder().decode(cursor));
             if (in.getByte() != CURSOR_VERSION) {
-                throw new LinkException(invalid);
+                throw new LinkException(errorMessage);
             }
             QueueComparison check = new QueueComparison(in.getShortText());
-            check.after = in.getId();
-            check.end = in.getId();
-            check.compared = in.getVar();
-            check.different = in.getVar();
-            check.missing = in.getVar();
-            check.extra = in.getVar();
-            check.skipped = in.getVar();
-            check.finding = in.getConstant(Finding.values());
+            check.lastComparedId = in.getId();
+            check.endId = in.getId();
+            check.compared = in.getVarint();
+            check.different = in.getVarint();
+            check.missing = in.getVarint();
+            check.extra = in.getVarint();
+            check.skipped = in.getVarint();
+            check.finding = in.getEnum(Finding.values());
             check.reason = in.getOptionalText();
             return check;
         } catch (IllegalArgumentException e) {
-            throw new LinkException(invalid);
+            throw new LinkException(errorMessage);
         }
     }
 }

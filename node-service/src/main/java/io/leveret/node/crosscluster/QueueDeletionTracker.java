@@ -16,31 +16,31 @@ import org.jspecify.annotations.Nullable;
  * Bound: an entry for each queue of the copy.
  */
 final class QueueDeletionTracker {
-    private final Set<String> inDoubt = new HashSet<>();
+    private final Set<String> queuesInDoubt = new HashSet<>();
 
     /** By queue, the last epoch of its latest deletion that counts. */
     private final Map<String, Long> deletedEpochs = new HashMap<>();
 
     /** Queues of which such a deletion is the last news. */
-    private final Set<String> deleted = new HashSet<>();
+    private final Set<String> deletedQueues = new HashSet<>();
 
-    private long heardIndex;
+    private long receivedIndex;
     private long checkedIndex;
 
-    /** The index that is checked once the copy is complete until {@link #nextMillis}, which is 0 for none. */
-    private long nextIndex;
+    /** The index that is checked once the copy is complete until {@link #pendingMillis}, which is 0 for none. */
+    private long pendingIndex;
 
-    private long nextMillis;
+    private long pendingMillis;
 
     /** @param checkedIndex see {@link #checkedIndex}; 0 puts all queues in doubt */
     QueueDeletionTracker(long checkedIndex) {
-        this.heardIndex = checkedIndex;
+        this.receivedIndex = checkedIndex;
         this.checkedIndex = checkedIndex;
     }
 
     /** The index of the active cluster's metadata up to which its {@link QueueTombstones} are heard. */
-    long heardIndex() {
-        return heardIndex;
+    long receivedIndex() {
+        return receivedIndex;
     }
 
     /** At this index no queue was in doubt, and all earlier deletions are made. Another link can go on from there. */
@@ -48,64 +48,64 @@ final class QueueDeletionTracker {
         return checkedIndex;
     }
 
-    /** @param ends those since {@link #heardIndex}; null if they are unknown @param queues those of the copy */
-    void heard(@Nullable List<QueueTombstones.Tombstone> ends, long index, Set<String> queues) {
-        if (ends == null || heardIndex == 0) {
-            inDoubt.addAll(queues);
-            deleted.clear();
+    /** @param tombstones those since {@link #receivedIndex}; null if they are unknown @param queues those of the copy */
+    void recordTombstones(@Nullable List<QueueTombstones.Tombstone> tombstones, long index, Set<String> queues) {
+        if (tombstones == null || receivedIndex == 0) {
+            queuesInDoubt.addAll(queues);
+            deletedQueues.clear();
         } else {
-            ends.forEach(this::heard);
+            tombstones.forEach(this::recordTombstones);
         }
-        heardIndex = index;
-        inDoubt.retainAll(queues);
-        deleted.retainAll(queues);
+        receivedIndex = index;
+        queuesInDoubt.retainAll(queues);
+        deletedQueues.retainAll(queues);
         deletedEpochs.keySet().retainAll(queues);
     }
 
-    private void heard(QueueTombstones.Tombstone end) {
-        if (end.isLoss()) {
-            inDoubt.add(end.queue());
-            deleted.remove(end.queue());
-        } else if (!inDoubt.contains(end.queue())) {
-            deletedEpochs.put(end.queue(), end.deletedEpoch());
-            deleted.add(end.queue());
+    private void recordTombstones(QueueTombstones.Tombstone tombstone) {
+        if (tombstone.isLoss()) {
+            queuesInDoubt.add(tombstone.queue());
+            deletedQueues.remove(tombstone.queue());
+        } else if (!queuesInDoubt.contains(tombstone.queue())) {
+            deletedEpochs.put(tombstone.queue(), tombstone.deletedEpoch());
+            deletedQueues.add(tombstone.queue());
         }
     }
 
     /** Notes the answer of an active leader. @return the same, with deleted messages as settled rather than unknown */
-    QueueCopyResponse judged(String queue, QueueCopyResponse answer) {
-        if (answer instanceof QueueCopyResponse.Batch) {
-            inDoubt.remove(queue);
-            deleted.remove(queue);
-        } else if (answer instanceof QueueCopyResponse.Compared compared) {
-            IdRangeSet unknown = compared.unknown().within(keptFrom(queue), MessageId.LAST);
+    QueueCopyResponse applyDeletions(String queue, QueueCopyResponse response) {
+        if (response instanceof QueueCopyResponse.Batch) {
+            queuesInDoubt.remove(queue);
+            deletedQueues.remove(queue);
+        } else if (response instanceof QueueCopyResponse.Compared compared) {
+            IdRangeSet unknown = compared.unknown().within(firstUndeletedId(queue), MessageId.LAST);
             IdRangeSet settled = compared.unknown().minus(unknown);
             settled.addAll(compared.settled());
             return new QueueCopyResponse.Compared(compared.to(), settled, unknown, compared.known());
         }
-        return answer;
+        return response;
     }
 
     /** Whether all messages of this copy were deleted on purpose. */
     boolean isDeleted(String queue) {
-        return deleted.contains(queue);
+        return deletedQueues.contains(queue);
     }
 
     /** No deletion covers the messages from this id on. */
-    MessageId keptFrom(String queue) {
+    MessageId firstUndeletedId(String queue) {
         Long epoch = deletedEpochs.get(queue);
         return epoch == null ? MessageId.ZERO : new MessageId(epoch + 1, 0);
     }
 
     /** Ends the round that began at this time. @param untilMillis the copy is complete until then */
-    void afterRound(long beganMillis, long untilMillis) {
-        if (nextMillis == 0 && inDoubt.isEmpty()) {
-            nextIndex = heardIndex;
-            nextMillis = beganMillis;
+    void onRoundCompleted(long roundStartMillis, long untilMillis) {
+        if (pendingMillis == 0 && queuesInDoubt.isEmpty()) {
+            pendingIndex = receivedIndex;
+            pendingMillis = roundStartMillis;
         }
-        if (nextMillis != 0 && untilMillis >= nextMillis) {
-            checkedIndex = nextIndex;
-            nextMillis = 0;
+        if (pendingMillis != 0 && untilMillis >= pendingMillis) {
+            checkedIndex = pendingIndex;
+            pendingMillis = 0;
         }
     }
 }

@@ -17,22 +17,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Asks the leaders of this cluster about the replicated queues of a vhost. Any thread; the stages do not fail. */
-record QueueInspector(LinkServices node, ClusterImage image, VhostName vhost) {
+record QueueInspector(LinkServices services, ClusterImage image, VhostName vhost) {
     /** Whether all nodes know these calls. */
     boolean isEnabled() {
         return new FeatureFlags(image).isEnabled(Feature.STANDBY_VERIFY);
     }
 
-    Set<String> names() {
+    Set<String> queueNames() {
         return new VhostDefinitions(image.definitions(), vhost).queues();
     }
 
     /** See {@link PairRequest.ListQueues}. */
     List<String> namesAfter(String after) {
-        return names().stream()
+        return queueNames().stream()
                 .filter(each -> each.compareTo(after) > 0)
                 .sorted()
-                .limit(PairRequest.QUEUES_MAX)
+                .limit(PairRequest.MAX_QUEUES)
                 .toList();
     }
 
@@ -42,46 +42,46 @@ record QueueInspector(LinkServices node, ClusterImage image, VhostName vhost) {
         if (definition == null || definition.isExclusive()) {
             return CompletableFuture.completedFuture(QueueCopyResponse.Checksums.NO_QUEUE);
         }
-        return ask(List.of(new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.Checksum(ids))))
-                .thenApply(answers -> answers.get(0));
+        return queryLeaders(List.of(new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.Checksum(ids))))
+                .thenApply(responses -> responses.get(0));
     }
 
-    List<String> autoDeleted() {
+    List<String> autoDeleteQueues() {
         return image.definitions().queues(vhost).values().stream()
-                .filter(each -> each.isAutoDelete() && !each.isExclusive())
-                .map(each -> each.name().value())
+                .filter(queue -> queue.isAutoDelete() && !queue.isExclusive())
+                .map(queue -> queue.name().value())
                 .toList();
     }
 
     /** Whether each auto-delete queue has consumers. It lacks those whose leader does not answer. */
-    CompletionStage<Map<String, Boolean>> consumed() {
-        List<QueueCopyRequest.Addressed> calls = autoDeleted().stream()
+    CompletionStage<Map<String, Boolean>> consumerPresence() {
+        List<QueueCopyRequest.Addressed> requests = autoDeleteQueues().stream()
                 .map(each -> new QueueCopyRequest.Addressed(each, new QueueCopyRequest.GetConsumerStatus()))
                 .toList();
-        return ask(calls).thenApply(answers -> {
+        return queryLeaders(requests).thenApply(responses -> {
             Map<String, Boolean> queues = new LinkedHashMap<>();
-            for (int at = 0; at < calls.size(); at++) {
-                if (answers.get(at) instanceof QueueCopyResponse.ConsumerStatus answer) {
-                    queues.put(calls.get(at).queue(), answer.isConsumed());
+            for (int i = 0; i < requests.size(); i++) {
+                if (responses.get(i) instanceof QueueCopyResponse.ConsumerStatus response) {
+                    queues.put(requests.get(i).queue(), response.isInUse());
                 }
             }
             return queues;
         });
     }
 
-    private CompletionStage<List<QueueCopyResponse>> ask(List<QueueCopyRequest.Addressed> calls) {
-        return node.leaders().ask(image, vhost, calls, false);
+    private CompletionStage<List<QueueCopyResponse>> queryLeaders(List<QueueCopyRequest.Addressed> requests) {
+        return services.leaders().dispatch(image, vhost, requests, false);
     }
 
     /** Tells the passive auto-delete queues whether they have consumers in the other cluster. It blocks. */
-    static void copyConsumed(LocalVhost local, RemoteClusterConnection other) throws LinkException {
-        QueueInspector here =
-                new QueueInspector(local.node(), local.node().store().cluster(), local.name());
-        if (here.isEnabled() && !here.autoDeleted().isEmpty()) {
-            local.ask(new PairClient(other)
-                    .consumed().entrySet().stream()
-                            .map(each -> new QueueCopyRequest.Addressed(
-                                    each.getKey(), new QueueCopyRequest.SetConsumerStatus(each.getValue())))
+    static void syncConsumerPresence(LocalVhost local, RemoteClusterConnection remote) throws LinkException {
+        QueueInspector inspector =
+                new QueueInspector(local.services(), local.services().store().cluster(), local.name());
+        if (inspector.isEnabled() && !inspector.autoDeleteQueues().isEmpty()) {
+            local.queryLeaders(new PairClient(remote)
+                    .fetchConsumerPresence().entrySet().stream()
+                            .map(entry -> new QueueCopyRequest.Addressed(
+                                    entry.getKey(), new QueueCopyRequest.SetConsumerStatus(entry.getValue())))
                             .toList());
         }
     }

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The latest deletions and losses of queues in replicated vhosts, as this node has applied them. They tell a passive cluster why
- * something is absent. Any thread. Bound: {@link #ENTRIES_MAX} entries, in memory only.
+ * something is absent. Any thread. Bound: {@link #MAX_ENTRIES} entries, in memory only.
  */
 final class QueueTombstones implements MetadataListener {
-    private static final int ENTRIES_MAX = 50_000;
+    private static final int MAX_ENTRIES = 50_000;
 
     /** @param deletedEpoch the last epoch of a queue that was deleted on purpose; 0 if the queue may have lost messages */
     record Tombstone(String queue, long deletedEpoch) {
@@ -29,63 +29,63 @@ final class QueueTombstones implements MetadataListener {
         }
     }
 
-    private record Entry(long index, VhostName vhost, Tombstone end) {}
+    private record Entry(long index, VhostName vhost, Tombstone tombstone) {}
 
     private final Deque<Entry> entries = new ArrayDeque<>();
 
     /** The entries are complete after this index of the metadata. */
-    private long from = Long.MAX_VALUE;
+    private long completeAfterIndex = Long.MAX_VALUE;
 
     @Override
-    public synchronized void changed(ClusterDelta delta, ClusterImage image) {
-        if (delta.isReload() || from == Long.MAX_VALUE) {
+    public synchronized void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
+        if (delta.isReload() || completeAfterIndex == Long.MAX_VALUE) {
             entries.clear();
-            from = image.index();
+            completeAfterIndex = image.index();
             return;
         }
-        Set<QueueName> exclusive = delta.definitions().queuesDeleted().stream()
+        Set<QueueName> exclusiveQueues = delta.definitions().queuesDeleted().stream()
                 .filter(QueueDefinition::isExclusive)
                 .map(QueueDefinition::name)
                 .collect(Collectors.toSet());
-        for (ClusterDelta.PlacementChange each : delta.placements()) {
-            VhostName vhost = each.queue().vhost();
-            Tombstone end = end(each, delta.deletesOnPurpose());
-            if (end != null
-                    && !exclusive.contains(each.queue())
+        for (ClusterDelta.PlacementChange change : delta.placements()) {
+            VhostName vhost = change.queue().vhost();
+            Tombstone tombstone = toTombstone(change, delta.isDeliberateDeletion());
+            if (tombstone != null
+                    && !exclusiveQueues.contains(change.queue())
                     && image.definitions().replication(vhost).isPaired()) {
-                entries.add(new Entry(image.index(), vhost, end));
+                entries.add(new Entry(image.index(), vhost, tombstone));
             }
         }
-        while (entries.size() > ENTRIES_MAX) {
-            from = entries.remove().index;
+        while (entries.size() > MAX_ENTRIES) {
+            completeAfterIndex = entries.remove().index;
         }
     }
 
-    private static @Nullable Tombstone end(ClusterDelta.PlacementChange change, boolean isOnPurpose) {
+    private static @Nullable Tombstone toTombstone(ClusterDelta.PlacementChange change, boolean isIntentional) {
         QueuePlacement before = change.before();
         QueuePlacement after = change.after();
         if (before == null || (after != null && after.lossyEpoch() == before.lossyEpoch())) {
             return null;
         }
         // Who deletes a queue without a leader gives its messages up because they are out of reach.
-        boolean isDeletion = after == null && isOnPurpose && before.leader() != null;
+        boolean isDeletion = after == null && isIntentional && before.leader() != null;
         return new Tombstone(change.queue().value(), isDeletion ? before.epoch() : 0);
     }
 
     /** Those after one index up to another, oldest first; null if this node does not know them all. */
     synchronized @Nullable List<Tombstone> between(VhostName vhost, long after, long upTo) {
-        if (after != upTo && (after < from || after > upTo)) {
+        if (after != upTo && (after < completeAfterIndex || after > upTo)) {
             return null;
         }
-        Deque<Tombstone> found = new ArrayDeque<>();
+        Deque<Tombstone> tombstones = new ArrayDeque<>();
         for (Iterator<Entry> newestFirst = entries.descendingIterator(); newestFirst.hasNext(); ) {
-            Entry each = newestFirst.next();
-            if (each.index <= after) {
+            Entry entry = newestFirst.next();
+            if (entry.index <= after) {
                 break;
-            } else if (each.index <= upTo && each.vhost.equals(vhost)) {
-                found.addFirst(each.end);
+            } else if (entry.index <= upTo && entry.vhost.equals(vhost)) {
+                tombstones.addFirst(entry.tombstone);
             }
         }
-        return List.copyOf(found);
+        return List.copyOf(tombstones);
     }
 }

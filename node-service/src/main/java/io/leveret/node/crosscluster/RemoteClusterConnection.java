@@ -16,67 +16,70 @@ import java.util.TreeSet;
 
 /** A connection to one node of the other cluster. One thread; the methods block. */
 final class RemoteClusterConnection implements ActiveClusterClient, AutoCloseable {
-    private static final int URIS_MAX = 32;
-    private static final int URI_CHARS_MAX = 2048;
+    private static final int MAX_URIS = 32;
+    private static final int MAX_URI_LENGTH = 2048;
 
-    private final String shown;
+    private final String redactedUri;
     private final ClientConnection connection;
     private final ClientChannel channel;
 
-    private RemoteClusterConnection(String shown, ClientConnection connection) throws ClientException {
-        this.shown = shown;
+    private RemoteClusterConnection(String redactedUri, ClientConnection connection) throws ClientException {
+        this.redactedUri = redactedUri;
         this.connection = connection;
         this.channel = connection.openChannel(ChannelListener.NONE);
     }
 
     /** The addresses of a vhost, which has the same name in both clusters. */
-    static List<BrokerAddress> addresses(List<String> uris, VhostName vhost) throws LinkException {
-        if (uris.isEmpty() || uris.size() > URIS_MAX || uris.stream().anyMatch(each -> each.length() > URI_CHARS_MAX)) {
-            throw new LinkException("give 1 to " + URIS_MAX + " AMQP URIs of at most " + URI_CHARS_MAX + " characters");
+    static List<BrokerAddress> parseAddresses(List<String> uris, VhostName vhost) throws LinkException {
+        if (uris.isEmpty()
+                || uris.size() > MAX_URIS
+                || uris.stream().anyMatch(each -> each.length() > MAX_URI_LENGTH)) {
+            throw new LinkException(
+                    "give 1 to " + MAX_URIS + " AMQP URIs of at most " + MAX_URI_LENGTH + " characters");
         }
         List<BrokerAddress> addresses = new ArrayList<>();
         for (String uri : uris) {
-            String which = "URI " + (addresses.size() + 1) + " ";
+            String errorPrefix = "URI " + (addresses.size() + 1) + " ";
             try {
-                BrokerAddress given = BrokerAddress.parse(uri);
-                if (given.isLocal()) {
-                    throw new LinkException(which + "has no host");
-                } else if (given.vhost() != null
-                        && !given.vhost().isEmpty()
-                        && !given.vhost().equals(vhost.value())) {
-                    throw new LinkException(which + "names vhost '" + given.vhost() + "' instead of '" + vhost
+                BrokerAddress parsed = BrokerAddress.parse(uri);
+                if (parsed.isLocal()) {
+                    throw new LinkException(errorPrefix + "has no host");
+                } else if (parsed.vhost() != null
+                        && !parsed.vhost().isEmpty()
+                        && !parsed.vhost().equals(vhost.value())) {
+                    throw new LinkException(errorPrefix + "names vhost '" + parsed.vhost() + "' instead of '" + vhost
                             + "'. Leave it out, and use -p");
                 }
                 addresses.add(new BrokerAddress(uri, false, vhost.value()));
             } catch (BrokerAddress.InvalidAddressException e) {
-                throw new LinkException(which + e.getMessage());
+                throw new LinkException(errorPrefix + e.getMessage());
             }
         }
         return addresses;
     }
 
     /** The URIs without user, password and options. */
-    static List<String> shown(List<String> uris) {
+    static List<String> redact(List<String> uris) {
         return uris.stream()
-                .map(uri -> new BrokerAddress(uri, false, null).shown())
+                .map(uri -> new BrokerAddress(uri, false, null).redactedUri())
                 .toList();
     }
 
-    /** Connects to the first node that lets this one in. @param first where to begin in the list, so that a retry tries another */
-    static RemoteClusterConnection connect(List<String> uris, VhostName vhost, int first, NodeClock clock)
+    /** Connects to the first node that lets this one in. @param startIndex where to begin in the list, so that a retry tries another */
+    static RemoteClusterConnection connect(List<String> uris, VhostName vhost, int startIndex, NodeClock clock)
             throws LinkException {
-        List<BrokerAddress> addresses = addresses(uris, vhost);
-        Collections.rotate(addresses, -first);
+        List<BrokerAddress> addresses = parseAddresses(uris, vhost);
+        Collections.rotate(addresses, -startIndex);
         Set<String> reasons = new TreeSet<>();
         boolean isRefused = false;
-        for (BrokerAddress each : addresses) {
+        for (BrokerAddress address : addresses) {
             ClientConnection connection = null;
             try {
-                connection = ClientConnection.open(each.settings(), "Replication of vhost " + vhost, 0, clock);
-                return new RemoteClusterConnection(each.shown(), connection);
+                connection = ClientConnection.open(address.settings(), "Replication of vhost " + vhost, 0, clock);
+                return new RemoteClusterConnection(address.redactedUri(), connection);
             } catch (ClientException | BrokerAddress.InvalidAddressException e) {
-                reasons.add(each.shown() + ": " + e.getMessage());
-                isRefused |= e instanceof ClientException answered && answered.isLoginRefused();
+                reasons.add(address.redactedUri() + ": " + e.getMessage());
+                isRefused |= e instanceof ClientException clientError && clientError.isLoginRefused();
                 if (connection != null) {
                     connection.close();
                 }
@@ -86,29 +89,29 @@ final class RemoteClusterConnection implements ActiveClusterClient, AutoCloseabl
     }
 
     @Override
-    public LinkResponse ask(LinkRequest request) throws LinkException {
+    public LinkResponse send(LinkRequest request) throws LinkException {
         try {
             return LinkResponse.decode(channel.replicate(request.encode()));
         } catch (ClientException e) {
-            boolean isUnknown = request instanceof LinkRequest.Hello && !e.isOfChannel();
-            throw new LinkException(shown + ": " + e.reason()
-                    + (isUnknown ? ". The other cluster must run Leveret 1.0.0 or later" : ""));
+            boolean isUnsupported = request instanceof LinkRequest.Hello && !e.isChannelError();
+            throw new LinkException(redactedUri + ": " + e.reason()
+                    + (isUnsupported ? ". The other cluster must run Leveret 1.0.0 or later" : ""));
         }
     }
 
     /** Sends an encoded {@link PairRequest}. */
-    byte[] exchange(byte[] request) throws LinkException {
+    byte[] sendRaw(byte[] request) throws LinkException {
         try {
             return channel.replicate(request);
         } catch (ClientException e) {
-            throw new LinkException(shown + ": " + e.reason());
+            throw new LinkException(redactedUri + ": " + e.reason());
         }
     }
 
     @Override
     public void deleteUnused(String queue) throws ClientException {
-        try (ClientChannel own = connection.openChannel(ChannelListener.NONE)) {
-            own.call(new QueueMethod.Delete(queue, true, false, false));
+        try (ClientChannel deleteChannel = connection.openChannel(ChannelListener.NONE)) {
+            deleteChannel.call(new QueueMethod.Delete(queue, true, false, false));
         }
     }
 

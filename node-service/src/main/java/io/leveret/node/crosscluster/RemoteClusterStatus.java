@@ -13,51 +13,54 @@ import java.util.TreeMap;
  */
 public record RemoteClusterStatus(String vhost, String cluster, boolean isActive, StandbyView.Follower follower) {
     /** Three times the longest interval between two reports. */
-    private static final long SILENT_MILLIS = 15_000;
+    private static final long SILENCE_TIMEOUT_MILLIS = 15_000;
 
     /** The view of a vhost that is not passive, with what all nodes have heard. */
-    public static StandbyView addedTo(StandbyView view, List<RemoteClusterStatus> all) {
+    public static StandbyView addToView(StandbyView view, List<RemoteClusterStatus> statuses) {
         Map<String, RemoteClusterStatus> latest = new TreeMap<>();
-        all.stream()
-                .filter(each -> each.vhost.equals(view.vhost()))
-                .forEach(each ->
-                        latest.merge(each.cluster, each, (one, other) -> one.age() < other.age() ? one : other));
+        statuses.stream()
+                .filter(status -> status.vhost.equals(view.vhost()))
+                .forEach(status -> latest.merge(
+                        status.cluster,
+                        status,
+                        (first, second) -> first.ageMillis() < second.ageMillis() ? first : second));
         // Any follower's requests count as an unnamed one's.
         RemoteClusterStatus unnamed = latest.get("");
         if (unnamed != null
                 && latest.values().stream()
-                        .anyMatch(each -> !each.cluster.isEmpty() && each.age() < unnamed.age() + SILENT_MILLIS)) {
+                        .anyMatch(status -> !status.cluster.isEmpty()
+                                && status.ageMillis() < unnamed.ageMillis() + SILENCE_TIMEOUT_MILLIS)) {
             latest.remove("");
         }
         return view.with(
                 latest.values().stream()
-                        .filter(each -> !each.isActive)
-                        .map(RemoteClusterStatus::shown)
+                        .filter(status -> !status.isActive)
+                        .map(RemoteClusterStatus::toFollowerView)
                         .toList(),
                 latest.values().stream()
-                        .filter(each -> each.isActive && each.age() < SILENT_MILLIS)
+                        .filter(status -> status.isActive && status.ageMillis() < SILENCE_TIMEOUT_MILLIS)
                         .findFirst()
-                        .map(each -> bothActive(view.vhost(), each.follower.name()))
+                        .map(status -> dualActiveWarning(view.vhost(), status.follower.name()))
                         .orElse(null));
     }
 
-    static String bothActive(String vhost, String other) {
-        return "vhost '" + vhost + "' is active both here and in the other cluster (" + other
+    static String dualActiveWarning(String vhost, String remoteName) {
+        return "vhost '" + vhost + "' is active both here and in the other cluster (" + remoteName
                 + "), so their messages diverge. Run 'standby follow' on the cluster that should be passive";
     }
 
-    private long age() {
+    private long ageMillis() {
         return follower.seenMillis();
     }
 
-    private StandbyView.Follower shown() {
-        return age() < SILENT_MILLIS
+    private StandbyView.Follower toFollowerView() {
+        return ageMillis() < SILENCE_TIMEOUT_MILLIS
                 ? follower
                 : new StandbyView.Follower(
                         follower.name(),
                         StandbyView.Follower.SILENT,
                         null,
-                        age(),
+                        ageMillis(),
                         "it is down, cannot connect, or no longer follows this cluster");
     }
 }

@@ -24,36 +24,36 @@ final class ReplicationLink {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long PAUSE_NANOS_PER_QUEUE = TimeUnit.MICROSECONDS.toNanos(100);
-    private static final long HURRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+    private static final long SHORT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** Release 0.3.0 logs a warning for each attempt. */
-    private static final long CONVERSION_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long CONVERSION_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** A full round brings about 2 MiB from each active node. They are in memory as bytes, and decoded. */
     private static final long ROUND_BYTES = 12 << 20;
 
-    private static final long MEMORY_WAIT_SHOWN_MILLIS = 5_000;
+    private static final long MEMORY_WAIT_REPORT_MILLIS = 5_000;
 
     private final LocalVhost local;
     private final MessagePool.Share memory;
     private final Switchover switchover;
-    private final BlockingThread thread = new BlockingThread("replication-link", this::broken);
+    private final BlockingThread thread = new BlockingThread("replication-link", this::onUnexpectedError);
     private volatile LinkStatus status = LinkStatus.NONE;
     private volatile boolean isStopped;
-    private @Nullable RemoteClusterConnection other;
-    private @Nullable LinkSession run;
+    private @Nullable RemoteClusterConnection remote;
+    private @Nullable LinkSession session;
     /** Of the memory for the next round. */
-    private @Nullable CompletableFuture<Void> grant;
+    private @Nullable CompletableFuture<Void> reservation;
 
-    private long movedBefore;
+    private long previouslyCopied;
     private int failures;
     private long yieldedRevision;
     private long yieldedAtNanos;
 
     ReplicationLink(LocalVhost local) {
         this.local = local;
-        this.memory = local.node().memory().share(MessagePool.Use.JOBS);
+        this.memory = local.services().memory().share(MessagePool.Use.JOBS);
         this.switchover = new Switchover(local);
     }
 
@@ -69,17 +69,17 @@ final class ReplicationLink {
         thread.close();
     }
 
-    void switchOver(List<String> back) {
-        switchover.ask(back);
+    void switchOver(List<String> returnUris) {
+        switchover.request(returnUris);
     }
 
     StandbyView view() {
-        return status.view(
+        return status.toView(
                 local.name(),
                 local.replication(),
-                local.node().store().localNode().value(),
+                local.services().store().localNode().value(),
                 switchover,
-                local.node().clock().currentTimeMillis());
+                local.services().clock().currentTimeMillis());
     }
 
     private void step() {
@@ -88,95 +88,95 @@ final class ReplicationLink {
         }
         VhostReplicationState current = local.replication();
         try {
-            again(
+            scheduleStep(
                     switch (current.role()) {
-                        case PASSIVE -> round(current);
-                        case YIELDING -> watchYield(current);
-                        case ACTIVE -> convert();
+                        case PASSIVE -> runRound(current);
+                        case YIELDING -> checkYieldTimeout(current);
+                        case ACTIVE -> convertLegacyLink();
                     });
         } catch (IOException e) {
-            failed(String.valueOf(e.getMessage()));
+            onFailure(String.valueOf(e.getMessage()));
         }
     }
 
-    private void again(long nanos) {
-        local.node().timers().schedule(this::start, nanos);
+    private void scheduleStep(long delayNanos) {
+        local.services().timers().schedule(this::start, delayNanos);
     }
 
-    private long round(VhostReplicationState current) throws IOException {
-        if (run != null && !run.continues(current)) {
+    private long runRound(VhostReplicationState current) throws IOException {
+        if (session != null && !session.isStillValid(current)) {
             disconnect();
         }
-        LinkSession open = run == null ? connect(current) : run;
+        LinkSession currentSession = session == null ? connect(current) : session;
         // A link that keeps up needs little, and a switchover blocks publishers: neither waits for those that copy a
         // backlog.
-        if (open.copy().isBehind() && switchover.waitingFor() == null && !hasMemory()) {
+        if (currentSession.replicator().isBehind() && switchover.waitingFor() == null && !tryReserveMemory()) {
             return awaitMemory();
         }
-        open.round();
+        currentSession.runRound();
         releaseMemory();
-        VhostReplicator copy = open.copy();
-        List<CopyProgress> queues = copy.progress();
+        VhostReplicator replicator = currentSession.replicator();
+        List<CopyProgress> queues = replicator.progress();
         if (failures > 0) {
             LOG.info("vhost '{}': the replication link is up", local.name());
         }
         failures = 0;
         status = new LinkStatus(
-                copy.untilMillis(),
-                local.node().clock().currentTimeMillis(),
+                replicator.syncedUntilMillis(),
+                local.services().clock().currentTimeMillis(),
                 queues,
-                movedBefore + copy.copied(),
-                open.fault());
-        if (other != null && open.site().hasHandedOverTo(current)) {
-            QueueInspector.copyConsumed(local, other);
+                previouslyCopied + replicator.copiedCount(),
+                currentSession.error());
+        if (remote != null && currentSession.remoteSite().hasHandedOverTo(current)) {
+            QueueInspector.syncConsumerPresence(local, remote);
         }
-        switchover.afterRound(open);
-        boolean isHurried =
-                (copy.isBehind() && !open.isAlarmed()) || (switchover.waitingFor() != null && open.fault() == null);
-        return isHurried ? HURRIED_NANOS : PAUSE_NANOS + PAUSE_NANOS_PER_QUEUE * queues.size();
+        switchover.onRoundCompleted(currentSession);
+        boolean isUrgent = (replicator.isBehind() && !currentSession.hasAlarm())
+                || (switchover.waitingFor() != null && currentSession.error() == null);
+        return isUrgent ? SHORT_PAUSE_NANOS : PAUSE_NANOS + PAUSE_NANOS_PER_QUEUE * queues.size();
     }
 
-    private boolean hasMemory() {
-        if (grant == null) {
+    private boolean tryReserveMemory() {
+        if (reservation == null) {
             CompletableFuture<Void> claim = new CompletableFuture<>();
-            grant = memory.claim(ROUND_BYTES, () -> claim.complete(null))
+            reservation = memory.claim(ROUND_BYTES, () -> claim.complete(null))
                     ? CompletableFuture.completedFuture(null)
                     : claim;
         }
-        return grant.isDone();
+        return reservation.isDone();
     }
 
     private void releaseMemory() {
-        grant = null;
-        memory.withdraw();
+        reservation = null;
+        memory.cancelClaim();
         memory.releaseAll();
     }
 
     private long awaitMemory() {
-        if (local.node().clock().currentTimeMillis() - status.atMillis() > MEMORY_WAIT_SHOWN_MILLIS) {
-            status = status.failed(
+        if (local.services().clock().currentTimeMillis() - status.roundEndMillis() > MEMORY_WAIT_REPORT_MILLIS) {
+            status = status.withError(
                     "moves, restores and other links hold the memory for the backlog. Wait for them, or raise -Xmx");
         }
-        return HURRIED_NANOS;
+        return SHORT_PAUSE_NANOS;
     }
 
     private LinkSession connect(VhostReplicationState current) throws LinkException {
         // Not always the first, which may accept connections and fail afterwards.
-        other = RemoteClusterConnection.connect(
-                current.source(), local.name(), failures, local.node().clock());
-        run = new LinkSession(local, current, other, status);
-        return run;
+        remote = RemoteClusterConnection.connect(
+                current.source(), local.name(), failures, local.services().clock());
+        session = new LinkSession(local, current, remote, status);
+        return session;
     }
 
     /** A passive cluster that fails during a switchover must not leave the publishers blocked. */
-    private long watchYield(VhostReplicationState yielding) throws LinkException {
-        long now = local.node().clock().nanoTime();
-        if (yielding.revision() != yieldedRevision) {
-            yieldedRevision = yielding.revision();
+    private long checkYieldTimeout(VhostReplicationState yieldingState) throws LinkException {
+        long now = local.services().clock().nanoTime();
+        if (yieldingState.revision() != yieldedRevision) {
+            yieldedRevision = yieldingState.revision();
             yieldedAtNanos = now;
-        } else if (now - yieldedAtNanos > Switchover.YIELD_NANOS_MAX) {
-            local.change((current, image) ->
-                    current.equals(yielding) ? current.with(VhostReplicationState.Role.ACTIVE) : current);
+        } else if (now - yieldedAtNanos > Switchover.YIELD_TIMEOUT_NANOS) {
+            local.updateState((current, image) ->
+                    current.equals(yieldingState) ? current.with(VhostReplicationState.Role.ACTIVE) : current);
             LOG.warn(
                     "vhost '{}': the other cluster has not finished the switchover, so this one stays active",
                     local.name());
@@ -184,48 +184,48 @@ final class ReplicationLink {
         return PAUSE_NANOS;
     }
 
-    private long convert() {
-        Optional<LegacyReplicationLink> former =
-                LegacyReplicationLink.in(local.node().store().image(), local.name());
+    private long convertLegacyLink() {
+        Optional<LegacyReplicationLink> legacyLink =
+                LegacyReplicationLink.find(local.services().store().image(), local.name());
         try {
-            if (former.isPresent()) {
-                new VhostRoleChanger(local).convert(former.get());
+            if (legacyLink.isPresent()) {
+                new VhostRoleChanger(local).convertLegacyLink(legacyLink.get());
             }
             return PAUSE_NANOS;
         } catch (LinkException e) {
             LOG.debug("vhost '{}' keeps its shovel: {}", local.name(), e.getMessage());
-            return CONVERSION_NANOS;
+            return CONVERSION_RETRY_NANOS;
         }
     }
 
-    private void failed(String reason) {
-        if (!reason.equals(status.fault()) && !isStopped) {
+    private void onFailure(String reason) {
+        if (!reason.equals(status.error()) && !isStopped) {
             LOG.warn("vhost '{}': the replication link is down: {}", local.name(), reason);
         }
-        status = status.failed(reason);
-        switchover.afterFailure(reason);
+        status = status.withError(reason);
+        switchover.onLinkFailure(reason);
         disconnect();
-        again(Math.min(RETRY_NANOS_MAX, PAUSE_NANOS * ++failures));
+        scheduleStep(Math.min(MAX_BACKOFF_NANOS, PAUSE_NANOS * ++failures));
     }
 
-    private void broken(Throwable cause) {
+    private void onUnexpectedError(Throwable cause) {
         LOG.error("vhost '{}': the replication link failed unexpectedly", local.name(), cause);
-        failed(FaultIsolation.reason(cause));
+        onFailure(FaultIsolation.describe(cause));
     }
 
     private void disconnect() {
         releaseMemory();
-        LinkSession ended = run;
-        RemoteClusterConnection connection = other;
-        run = null;
-        other = null;
-        movedBefore = status.moved();
+        LinkSession closedSession = session;
+        RemoteClusterConnection connection = remote;
+        session = null;
+        remote = null;
+        previouslyCopied = status.copiedMessages();
         if (connection != null) {
             connection.close();
         }
         try {
-            if (ended != null && ended.continues(local.replication())) {
-                ended.storeProgress();
+            if (closedSession != null && closedSession.isStillValid(local.replication())) {
+                closedSession.storeProgress();
             }
         } catch (LinkException e) {
             LOG.debug("vhost '{}': the progress of the link was not stored: {}", local.name(), e.getMessage());

@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  * moment, which is safe: each ends the sessions of the other. Any thread.
  */
 public final class ReplicationLinks implements MetadataListener, AutoCloseable {
-    private final LinkServices node;
-    private final Map<VhostName, ReplicationLink> running = new ConcurrentHashMap<>();
+    private final LinkServices services;
+    private final Map<VhostName, ReplicationLink> runningLinks = new ConcurrentHashMap<>();
     private boolean isServing;
 
-    public ReplicationLinks(LinkServices node) {
-        this.node = node;
+    public ReplicationLinks(LinkServices services) {
+        this.services = services;
     }
 
     /** The node that runs the link of a vhost; null if none is live. It changes only if that node goes, or another comes. */
@@ -42,8 +42,8 @@ public final class ReplicationLinks implements MetadataListener, AutoCloseable {
         return image.nodes().values().stream()
                 .filter(ClusterNode::canHoldQueues)
                 .min(Comparator.comparing(ClusterNode::isDraining)
-                        .thenComparing(each ->
-                                UUID.nameUUIDFromBytes((each.name() + " " + vhost).getBytes(StandardCharsets.UTF_8))))
+                        .thenComparing(node ->
+                                UUID.nameUUIDFromBytes((node.name() + " " + vhost).getBytes(StandardCharsets.UTF_8))))
                 .map(ClusterNode::name)
                 .orElse(null);
     }
@@ -51,107 +51,109 @@ public final class ReplicationLinks implements MetadataListener, AutoCloseable {
     /** Called when this node serves clients. */
     public synchronized void start() {
         isServing = true;
-        node.store().addListener(this);
-        arrange();
+        services.store().addListener(this);
+        reconcile();
     }
 
     @Override
-    public void changed(ClusterDelta delta, ClusterImage image) {
+    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         if (delta.isReload()
                 || delta.definitions().hasParameters()
                 || !delta.definitions().vhostsDeleted().isEmpty()
                 || !delta.nodes().isEmpty()) {
-            arrange();
+            reconcile();
         }
     }
 
-    private synchronized void arrange() {
-        ClusterImage image = node.store().cluster();
+    private synchronized void reconcile() {
+        ClusterImage image = services.store().cluster();
         DefinitionsImage definitions = image.definitions();
-        boolean isOn = isServing && new FeatureFlags(image).isEnabled(Feature.PASSIVE_CLUSTERS);
-        Set<VhostName> mine = definitions.vhosts().keySet().stream()
-                .filter(each -> isOn
-                        && (definitions.role(each) != VhostReplicationState.Role.ACTIVE
-                                || LegacyReplicationLink.in(definitions, each).isPresent()))
-                .filter(each -> node.store().localNode().equals(owner(image, each)))
+        boolean isEnabled = isServing && new FeatureFlags(image).isEnabled(Feature.PASSIVE_CLUSTERS);
+        Set<VhostName> ownedVhosts = definitions.vhosts().keySet().stream()
+                .filter(vhost -> isEnabled
+                        && (definitions.role(vhost) != VhostReplicationState.Role.ACTIVE
+                                || LegacyReplicationLink.find(definitions, vhost)
+                                        .isPresent()))
+                .filter(vhost -> services.store().localNode().equals(owner(image, vhost)))
                 .collect(Collectors.toSet());
-        running.forEach((vhost, link) -> {
-            if (!mine.contains(vhost)) {
-                running.remove(vhost);
+        runningLinks.forEach((vhost, link) -> {
+            if (!ownedVhosts.contains(vhost)) {
+                runningLinks.remove(vhost);
                 link.stop();
             }
         });
-        for (VhostName vhost : mine) {
-            if (!running.containsKey(vhost)) {
-                ReplicationLink link = new ReplicationLink(new LocalVhost(node, vhost));
-                running.put(vhost, link);
+        for (VhostName vhost : ownedVhosts) {
+            if (!runningLinks.containsKey(vhost)) {
+                ReplicationLink link = new ReplicationLink(new LocalVhost(services, vhost));
+                runningLinks.put(vhost, link);
                 link.start();
             }
         }
     }
 
     /** The passive vhosts whose links run here. */
-    public List<StandbyView> here() {
-        return running.values().stream()
+    public List<StandbyView> localStatus() {
+        return runningLinks.values().stream()
                 .map(ReplicationLink::view)
-                .filter(each -> each.link() != null)
+                .filter(standby -> standby.link() != null)
                 .toList();
     }
 
     /** Null unless the link of the vhost runs here. */
     @Nullable
-    StandbyView here(VhostName vhost) {
-        ReplicationLink link = running.get(vhost);
+    StandbyView localStatus(VhostName vhost) {
+        ReplicationLink link = runningLinks.get(vhost);
         return link == null ? null : link.view();
     }
 
     /** How many messages the links have set aside on this node, by vhost; empty while its disk does not answer. */
-    public Map<String, Long> setAsideHere() {
+    public Map<String, Long> localSetAsideCounts() {
         Map<String, Long> counts = new TreeMap<>();
-        for (SetAsideQueue each : Objects.requireNonNullElse(node.setAside().glance(), List.<SetAsideQueue>of())) {
-            if (each.queue() != null && each.id().startsWith(LocalVhost.SET_ASIDE_PREFIX)) {
-                counts.merge(each.queue().name().vhost().value(), each.messages(), Long::sum);
+        for (SetAsideQueue queue :
+                Objects.requireNonNullElse(services.setAside().listWithTimeout(), List.<SetAsideQueue>of())) {
+            if (queue.queue() != null && queue.id().startsWith(LocalVhost.SET_ASIDE_PREFIX)) {
+                counts.merge(queue.queue().name().vhost().value(), queue.messages(), Long::sum);
             }
         }
         return counts;
     }
 
     /** What the metadata tells of a vhost, when no node reports its link. */
-    public StandbyView stored(VhostName vhost, VhostReplicationState replication) {
+    public StandbyView storedStatus(VhostName vhost, VhostReplicationState replication) {
         return LinkStatus.NONE
-                .failed("the node that runs the replication link is not responding")
-                .view(vhost, replication, null, null, node.clock().currentTimeMillis());
+                .withError("the node that runs the replication link is not responding")
+                .toView(vhost, replication, null, null, services.clock().currentTimeMillis());
     }
 
     /** Blocks. See {@link VhostRoleChanger#follow}. */
     public @Nullable String follow(VhostName vhost, List<String> uris, boolean isForced) throws LinkException {
-        return new VhostRoleChanger(new LocalVhost(node, vhost)).follow(uris, isForced);
+        return new VhostRoleChanger(new LocalVhost(services, vhost)).follow(uris, isForced);
     }
 
     /** Blocks. */
     public void promote(VhostName vhost) throws LinkException {
-        new VhostRoleChanger(new LocalVhost(node, vhost)).promote(false);
+        new VhostRoleChanger(new LocalVhost(services, vhost)).promote(false);
     }
 
     /**
      * Begins a switchover, on the {@link #owner}.
      *
-     * @param back the URIs of this cluster; empty if the other one has them
+     * @param returnUris the URIs of this cluster; empty if the other one has them
      */
-    public void switchOver(VhostName vhost, List<String> back) throws LinkException {
-        if (!back.isEmpty()) {
-            RemoteClusterConnection.addresses(back, vhost);
+    public void switchOver(VhostName vhost, List<String> returnUris) throws LinkException {
+        if (!returnUris.isEmpty()) {
+            RemoteClusterConnection.parseAddresses(returnUris, vhost);
         }
-        ReplicationLink link = running.get(vhost);
+        ReplicationLink link = runningLinks.get(vhost);
         if (link == null) {
             throw new LinkException("the replication link is moving to another node. Try again");
         }
-        link.switchOver(back);
+        link.switchOver(returnUris);
     }
 
     @Override
     public synchronized void close() {
         isServing = false;
-        arrange();
+        reconcile();
     }
 }

@@ -8,37 +8,37 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshots of a vhost's definitions that this node has sent last, so that followers get only the changes. Any thread. Bound:
- * {@link #KEPT_MAX} snapshots.
+ * {@link #MAX_SNAPSHOTS} snapshots.
  */
 final class SnapshotCache {
     /** Enough for three followers. A further one may get a whole snapshot. */
-    private static final int KEPT_MAX = 4;
+    private static final int MAX_SNAPSHOTS = 4;
 
     private final VhostName vhost;
 
     /** The least recently used first. */
-    private final Map<Long, DefinitionsSnapshot> byDigest = new LinkedHashMap<>(KEPT_MAX, 1, true);
+    private final Map<Long, DefinitionsSnapshot> byDigest = new LinkedHashMap<>(MAX_SNAPSHOTS, 1, true);
 
     private @Nullable DefinitionsImage lastImage;
-    private @Nullable DefinitionsSnapshot last;
+    private @Nullable DefinitionsSnapshot lastSnapshot;
 
     SnapshotCache(VhostName vhost) {
         this.vhost = vhost;
     }
 
-    synchronized DefinitionsSnapshot of(DefinitionsImage image) {
-        if (last == null || image != lastImage) {
-            last = new VhostDefinitions(image, vhost).snapshot();
+    synchronized DefinitionsSnapshot snapshotOf(DefinitionsImage image) {
+        if (lastSnapshot == null || image != lastImage) {
+            lastSnapshot = new VhostDefinitions(image, vhost).snapshot();
             lastImage = image;
-            byDigest.put(last.digest(), last);
-            if (byDigest.size() > KEPT_MAX) {
+            byDigest.put(lastSnapshot.digest(), lastSnapshot);
+            if (byDigest.size() > MAX_SNAPSHOTS) {
                 byDigest.remove(byDigest.keySet().iterator().next());
             }
         }
-        return last;
+        return lastSnapshot;
     }
 
-    synchronized @Nullable DefinitionsSnapshot withDigest(long digest) {
+    synchronized @Nullable DefinitionsSnapshot findByDigest(long digest) {
         return byDigest.get(digest);
     }
 }

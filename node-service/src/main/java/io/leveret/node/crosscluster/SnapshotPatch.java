@@ -17,48 +17,48 @@ import java.util.Map;
  */
 record SnapshotPatch(long digest, List<Step> steps) {
     /** Keeps so many definitions of the earlier snapshot, drops the next ones, and then adds these encoded ones. */
-    record Step(int kept, int dropped, List<ByteBuffer> added) {}
+    record Step(int keepCount, int dropCount, List<ByteBuffer> added) {}
 
     static SnapshotPatch between(DefinitionsSnapshot earlier, DefinitionsSnapshot later) {
-        List<ByteBuffer> before = split(earlier);
-        Map<ByteBuffer, Integer> places = new HashMap<>();
-        for (int at = 0; at < before.size(); at++) {
-            places.put(before.get(at), at);
+        List<ByteBuffer> oldDefinitions = split(earlier);
+        Map<ByteBuffer, Integer> indexByDefinition = new HashMap<>();
+        for (int i = 0; i < oldDefinitions.size(); i++) {
+            indexByDefinition.put(oldDefinitions.get(i), i);
         }
         List<Step> steps = new ArrayList<>();
         List<ByteBuffer> added = new ArrayList<>();
-        int kept = 0;
-        int next = 0;
-        for (ByteBuffer each : split(later)) {
-            int place = places.getOrDefault(each, -1);
-            if (place < next) {
-                added.add(each);
+        int keepCount = 0;
+        int nextIndex = 0;
+        for (ByteBuffer buffer : split(later)) {
+            int index = indexByDefinition.getOrDefault(buffer, -1);
+            if (index < nextIndex) {
+                added.add(buffer);
                 continue;
-            } else if (place > next || !added.isEmpty()) {
-                steps.add(new Step(kept, place - next, List.copyOf(added)));
+            } else if (index > nextIndex || !added.isEmpty()) {
+                steps.add(new Step(keepCount, index - nextIndex, List.copyOf(added)));
                 added.clear();
-                kept = 0;
+                keepCount = 0;
             }
-            kept++;
-            next = place + 1;
+            keepCount++;
+            nextIndex = index + 1;
         }
-        steps.add(new Step(kept, before.size() - next, added));
+        steps.add(new Step(keepCount, oldDefinitions.size() - nextIndex, added));
         return new SnapshotPatch(later.digest(), steps);
     }
 
     DefinitionsSnapshot applyTo(DefinitionsSnapshot earlier) throws LinkException {
-        List<ByteBuffer> before = split(earlier);
-        List<ByteBuffer> after = new ArrayList<>();
-        long next = 0;
-        for (Step each : steps) {
-            if (next + each.kept <= before.size()) {
-                after.addAll(before.subList((int) next, (int) next + each.kept));
+        List<ByteBuffer> oldDefinitions = split(earlier);
+        List<ByteBuffer> newDefinitions = new ArrayList<>();
+        long nextIndex = 0;
+        for (Step step : steps) {
+            if (nextIndex + step.keepCount <= oldDefinitions.size()) {
+                newDefinitions.addAll(oldDefinitions.subList((int) nextIndex, (int) nextIndex + step.keepCount));
             }
-            after.addAll(each.added);
-            next += (long) each.kept + each.dropped;
+            newDefinitions.addAll(step.added);
+            nextIndex += (long) step.keepCount + step.dropCount;
         }
         RecordWriter out = new RecordWriter();
-        out.putList(after, (to, each) -> to.putBuffer(each.duplicate()));
+        out.putList(newDefinitions, (writer, buffer) -> writer.putBuffer(buffer.duplicate()));
         DefinitionsSnapshot later = DefinitionsSnapshot.of(out.toByteArray());
         if (later.digest() != digest) {
             throw new LinkException("the changes of definitions do not fit those here; resynchronising");
@@ -78,12 +78,12 @@ record SnapshotPatch(long digest, List<Step> steps) {
 
     void write(RecordWriter out) {
         out.putFixedLong(digest);
-        out.putList(steps, (to, step) -> {
-            to.putVar(step.kept);
-            to.putVar(step.dropped);
-            to.putList(step.added, (list, each) -> {
-                list.putVar(each.remaining());
-                list.putBuffer(each.duplicate());
+        out.putList(steps, (writer, step) -> {
+            writer.putVarint(step.keepCount);
+            writer.putVarint(step.dropCount);
+            writer.putList(step.added, (listWriter, buffer) -> {
+                listWriter.putVarint(buffer.remaining());
+                listWriter.putBuffer(buffer.duplicate());
             });
         });
     }
@@ -93,6 +93,6 @@ record SnapshotPatch(long digest, List<Step> steps) {
         return new SnapshotPatch(
                 in.getFixedLong(),
                 in.getList(step -> new Step(
-                        step.getInt(), step.getInt(), step.getList(each -> ByteBuffer.wrap(each.getBytes())))));
+                        step.getInt(), step.getInt(), step.getList(reader -> ByteBuffer.wrap(reader.getBytes())))));
     }
 }

@@ -19,35 +19,35 @@ import org.slf4j.LoggerFactory;
  * thread, but any may ask for a switchover and its state.
  */
 final class Switchover {
-    private static final long DRAIN_SECONDS_MAX = 20;
+    private static final long DRAIN_TIMEOUT_SECONDS = 20;
 
     /** After this time the active cluster takes its clients' messages again, even if it has heard nothing. */
-    static final long YIELD_NANOS_MAX = TimeUnit.SECONDS.toNanos(2 * DRAIN_SECONDS_MAX);
+    static final long YIELD_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2 * DRAIN_TIMEOUT_SECONDS);
 
     private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
 
     /** Publishers would be blocked for longer than this. */
-    private static final long LAG_MILLIS_MAX = 5_000;
+    private static final long MAX_LAG_MILLIS = 5_000;
 
     private final LocalVhost local;
-    private volatile @Nullable List<String> asked;
-    private volatile long deadline;
+    private volatile @Nullable List<String> requestedUris;
+    private volatile long deadlineNanos;
     private volatile @Nullable String waitingFor;
     private volatile @Nullable String error;
-    private long revision;
-    private int stillRounds;
+    private long yieldRevision;
+    private int idleRounds;
 
     Switchover(LocalVhost local) {
         this.local = local;
     }
 
-    /** @param back see {@link LinkRequest.Yield} */
-    synchronized void ask(List<String> back) {
+    /** @param returnUris see {@link LinkRequest.Yield} */
+    synchronized void request(List<String> returnUris) {
         if (waitingFor == null) {
-            deadline = local.node().clock().nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_SECONDS_MAX);
+            deadlineNanos = local.services().clock().nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_TIMEOUT_SECONDS);
             error = null;
             waitingFor = "the copy to catch up";
-            asked = back;
+            requestedUris = returnUris;
         }
     }
 
@@ -62,91 +62,96 @@ final class Switchover {
         return error;
     }
 
-    void afterRound(LinkSession run) throws LinkException {
-        List<String> back = asked;
-        if (run.site().hasHandedOverTo(local.replication())) {
-            forget();
-            if (isStill(run, QueueMode.PASSIVE, run.faultBesidesAlarm())) {
+    void onRoundCompleted(LinkSession session) throws LinkException {
+        List<String> returnUris = requestedUris;
+        if (session.remoteSite().hasHandedOverTo(local.replication())) {
+            reset();
+            if (checkIdle(session, QueueMode.PASSIVE, session.errorIgnoringAlarm())) {
                 new VhostRoleChanger(local).promote(true);
             }
-        } else if (back == null) {
-            endUnlessAsked();
-        } else if (revision == 0) {
-            begin(run, back);
+        } else if (returnUris == null) {
+            clearUnlessRequested();
+        } else if (yieldRevision == 0) {
+            tryStart(session, returnUris);
         } else {
-            drain(run);
+            drain(session);
         }
     }
 
-    private synchronized void endUnlessAsked() {
-        waitingFor = asked == null ? null : waitingFor;
+    private synchronized void clearUnlessRequested() {
+        waitingFor = requestedUris == null ? null : waitingFor;
     }
 
-    private void begin(LinkSession run, List<String> back) {
-        String fault = run.fault();
-        if (isLate()) {
+    private void tryStart(LinkSession session, List<String> returnUris) {
+        String linkError = session.error();
+        if (isPastDeadline()) {
             fail(
-                    fault == null
-                            ? "the copy is not complete, or lags by more than " + LAG_MILLIS_MAX / 1000 + " seconds"
-                            : fault);
-        } else if (fault == null
-                && local.node().clock().currentTimeMillis() - run.copy().untilMillis() < LAG_MILLIS_MAX) {
+                    linkError == null
+                            ? "the copy is not complete, or lags by more than " + MAX_LAG_MILLIS / 1000 + " seconds"
+                            : linkError);
+        } else if (linkError == null
+                && local.services().clock().currentTimeMillis()
+                                - session.replicator().syncedUntilMillis()
+                        < MAX_LAG_MILLIS) {
             try {
-                run.tell(new LinkRequest.Yield(back));
-                revision = run.site().revision();
-                deadline = local.node().clock().nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_SECONDS_MAX);
+                session.sendStateChange(new LinkRequest.Yield(returnUris));
+                yieldRevision = session.remoteSite().revision();
+                deadlineNanos = local.services().clock().nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_TIMEOUT_SECONDS);
             } catch (LinkException e) {
                 fail(String.valueOf(e.getMessage()));
             }
         }
     }
 
-    private void drain(LinkSession run) throws LinkException {
+    private void drain(LinkSession session) throws LinkException {
         // A publish may be between two nodes during one round.
-        stillRounds = isStill(run, QueueMode.PAUSED, run.fault()) ? stillRounds + 1 : 0;
-        if (run.site().revision() != revision) {
+        idleRounds = checkIdle(session, QueueMode.PAUSED, session.error()) ? idleRounds + 1 : 0;
+        if (session.remoteSite().revision() != yieldRevision) {
             fail("the active cluster cancelled it");
-        } else if (stillRounds > 1) {
-            run.tell(new LinkRequest.HandOver(revision, local.replication().epochBase()));
-        } else if (isLate()) {
-            run.tell(new LinkRequest.Resume(revision));
-            fail("it timed out after waiting " + DRAIN_SECONDS_MAX + " seconds for " + waitingFor);
+        } else if (idleRounds > 1) {
+            session.sendStateChange(
+                    new LinkRequest.HandOver(yieldRevision, local.replication().epochBase()));
+        } else if (isPastDeadline()) {
+            session.sendStateChange(new LinkRequest.Resume(yieldRevision));
+            fail("it timed out after waiting " + DRAIN_TIMEOUT_SECONDS + " seconds for " + waitingFor);
         }
     }
 
-    private boolean isStill(LinkSession run, QueueMode mode, @Nullable String fault) {
-        List<String> moving = run.copy().notStill(mode);
-        waitingFor = fault != null
-                ? "the link (" + fault + ")"
-                : !moving.isEmpty()
-                        ? "the last messages of queue '" + moving.get(0) + "'"
-                        : run.copy().isDefined() ? "the handover" : "the last changes of definitions";
-        return fault == null && moving.isEmpty() && run.copy().isDefined();
+    private boolean checkIdle(LinkSession session, QueueMode mode, @Nullable String linkError) {
+        List<String> busyQueues = session.replicator().nonQuiescentQueues(mode);
+        waitingFor = linkError != null
+                ? "the link (" + linkError + ")"
+                : !busyQueues.isEmpty()
+                        ? "the last messages of queue '" + busyQueues.get(0) + "'"
+                        : session.replicator().hasSyncedDefinitions()
+                                ? "the handover"
+                                : "the last changes of definitions";
+        return linkError == null && busyQueues.isEmpty() && session.replicator().hasSyncedDefinitions();
     }
 
     /** The link is down. It may come back in time, and it finishes the switchover if the other cluster has handed over. */
-    void afterFailure(String reason) {
-        if (asked != null && isLate()) {
+    void onLinkFailure(String reason) {
+        if (requestedUris != null && isPastDeadline()) {
             fail(reason);
         } else if (waitingFor != null) {
             waitingFor = "the link (" + reason + ")";
         }
     }
 
-    private boolean isLate() {
-        return local.node().clock().nanoTime() - deadline > 0;
+    private boolean isPastDeadline() {
+        return local.services().clock().nanoTime() - deadlineNanos > 0;
     }
 
     private synchronized void fail(String reason) {
         LOG.warn("vhost '{}': the switchover has failed: {}", local.name(), reason);
         error = reason;
-        forget();
+        reset();
         waitingFor = null;
     }
 
-    private void forget() {
-        asked = null;
-        revision = 0;
-        stillRounds = 0;
+    private void reset() {
+        requestedUris = null;
+        yieldRevision = 0;
+        idleRounds = 0;
     }
 }

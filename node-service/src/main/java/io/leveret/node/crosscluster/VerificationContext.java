@@ -17,31 +17,35 @@ final class VerificationContext implements CopyVerifier.Clusters, AutoCloseable 
     private final LocalVhost local;
     private final ReplicationLinks links;
     private final Runnable pause;
-    private final RemoteClusterConnection other;
+    private final RemoteClusterConnection remote;
 
     private VerificationContext(
-            LocalVhost local, ReplicationLinks links, Runnable pause, RemoteClusterConnection other) {
+            LocalVhost local, ReplicationLinks links, Runnable pause, RemoteClusterConnection remote) {
         this.local = local;
         this.links = links;
         this.pause = pause;
-        this.other = other;
+        this.remote = remote;
     }
 
     static VerificationContext connect(LocalVhost local, ReplicationLinks links, Runnable pause) throws LinkException {
-        VhostReplicationState own = local.upToDate().definitions().replication(local.name());
-        for (int first = 0; ; first++) {
-            RemoteClusterConnection other = RemoteClusterConnection.connect(
-                    own.source(), local.name(), first, local.node().clock());
+        VhostReplicationState localState =
+                local.awaitCurrentImage().definitions().replication(local.name());
+        for (int startIndex = 0; ; startIndex++) {
+            RemoteClusterConnection remote = RemoteClusterConnection.connect(
+                    localState.source(),
+                    local.name(),
+                    startIndex,
+                    local.services().clock());
             try {
-                if (!other.ask(new LinkRequest.Hello()).site().pair().isSame(own.pair())) {
+                if (!remote.send(new LinkRequest.Hello()).site().pair().isSame(localState.pair())) {
                     throw new LinkException("the other cluster is not the one that this vhost was copied from, has lost"
                             + " its data, or has not been copied yet. Nothing was compared: see 'standby status'");
                 }
-                return new VerificationContext(local, links, pause, other);
+                return new VerificationContext(local, links, pause, remote);
             } catch (LinkException e) {
-                other.close();
+                remote.close();
                 // One node may be cut off from its cluster, or may have left it.
-                if (first + 1 >= own.source().size()) {
+                if (startIndex + 1 >= localState.source().size()) {
                     throw e;
                 }
             }
@@ -49,59 +53,62 @@ final class VerificationContext implements CopyVerifier.Clusters, AutoCloseable 
     }
 
     /** The node that runs the link has applied all definitions that the link has copied. */
-    private QueueInspector here() {
-        return new QueueInspector(local.node(), local.node().store().cluster(), local.name());
+    private QueueInspector localInspector() {
+        return new QueueInspector(local.services(), local.services().store().cluster(), local.name());
     }
 
     @Override
     public int queueCount() {
-        return here().names().size();
+        return localInspector().queueNames().size();
     }
 
     @Override
     public List<String> queuesAfter(String name) throws LinkException {
-        return Stream.concat(here().namesAfter(name).stream(), new PairClient(other).queues(name).stream())
+        return Stream.concat(
+                        localInspector().namesAfter(name).stream(), new PairClient(remote).listQueues(name).stream())
                 .distinct()
                 .sorted()
-                .limit(PairRequest.QUEUES_MAX)
+                .limit(PairRequest.MAX_QUEUES)
                 .toList();
     }
 
     @Override
-    public QueueCopyResponse askPassive(String queue, IdRangeSet ids) throws LinkException {
-        return LocalVhost.await(here().checksums(queue, ids));
+    public QueueCopyResponse queryPassive(String queue, IdRangeSet ids) throws LinkException {
+        return LocalVhost.await(localInspector().checksums(queue, ids));
     }
 
     @Override
-    public QueueCopyResponse askActive(String queue, IdRangeSet ids) throws LinkException {
-        return new PairClient(other).checksums(queue, ids);
+    public QueueCopyResponse queryActive(String queue, IdRangeSet ids) throws LinkException {
+        return new PairClient(remote).fetchChecksums(queue, ids);
     }
 
     @Override
-    public Function<String, CopyVerifier.LinkProgress> copied() throws LinkException {
-        long asked = nowMillis();
-        StandbyView view = links.here(local.name());
+    public Function<String, CopyVerifier.LinkProgress> linkProgress() throws LinkException {
+        long readAtMillis = nowMillis();
+        StandbyView view = links.localStatus(local.name());
         StandbyView.Link link = view == null ? null : view.link();
         if (view == null || link == null) {
             throw new LinkException("the replication link has moved to another node, or has ended. Try again");
         }
-        Map<String, CopyVerifier.LinkProgress> queues = new HashMap<>();
-        for (StandbyView.Copy each : Objects.requireNonNullElse(view.queues(), List.<StandbyView.Copy>of())) {
-            queues.put(
-                    each.name(),
-                    copied(asked, each.lagMillis(), each.reason() == null ? link.reason() : each.reason()));
+        Map<String, CopyVerifier.LinkProgress> progressByQueue = new HashMap<>();
+        for (StandbyView.Copy copy : Objects.requireNonNullElse(view.queues(), List.<StandbyView.Copy>of())) {
+            progressByQueue.put(
+                    copy.name(),
+                    linkProgress(
+                            readAtMillis, copy.lagMillis(), copy.reason() == null ? link.reason() : copy.reason()));
         }
-        CopyVerifier.LinkProgress vhost = copied(asked, link.lagMillis(), link.reason());
-        return queue -> queues.getOrDefault(queue, vhost);
+        CopyVerifier.LinkProgress vhostProgress = linkProgress(readAtMillis, link.lagMillis(), link.reason());
+        return queue -> progressByQueue.getOrDefault(queue, vhostProgress);
     }
 
-    private static CopyVerifier.LinkProgress copied(long asked, @Nullable Long lagMillis, @Nullable String reason) {
-        return new CopyVerifier.LinkProgress(lagMillis == null ? 0 : asked - lagMillis, reason);
+    private static CopyVerifier.LinkProgress linkProgress(
+            long readAtMillis, @Nullable Long lagMillis, @Nullable String reason) {
+        return new CopyVerifier.LinkProgress(lagMillis == null ? 0 : readAtMillis - lagMillis, reason);
     }
 
     @Override
     public long nowMillis() {
-        return local.node().clock().currentTimeMillis();
+        return local.services().clock().currentTimeMillis();
     }
 
     @Override
@@ -111,6 +118,6 @@ final class VerificationContext implements CopyVerifier.Clusters, AutoCloseable 
 
     @Override
     public void close() {
-        other.close();
+        remote.close();
     }
 }

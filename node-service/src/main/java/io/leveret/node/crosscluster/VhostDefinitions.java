@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  */
 record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     /** Release 1.0.0 cannot read a grant. So in a snapshot it is inside a global parameter, which no follower copies. */
-    private static final String WRAPPER = "with-grant";
+    private static final String GRANT_WRAPPER_NAME = "with-grant";
 
     /** @param remove null if the definition can only be replaced */
     private record Entry(DefinitionChange put, @Nullable DefinitionChange remove) {
@@ -69,14 +69,14 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     /** It has all users, so that the passive side can tell a deleted user from one who has lost a permission. */
     DefinitionsSnapshot snapshot() {
         List<DefinitionChange> changes = new ArrayList<>();
-        image.users().keySet().forEach(user -> changes.addAll(ofUser(user, DefinitionsImage.EMPTY)));
-        for (Entry each : entries(user -> true)) {
-            PutParameter readable = withoutGrant(each.put);
-            changes.add(readable == null ? each.put : readable);
-            if (readable != null) {
-                String whole =
-                        Base64.getEncoder().encodeToString(encoded(each.put).array());
-                changes.add(new PutGlobalParameter(WRAPPER, whole));
+        image.users().keySet().forEach(user -> changes.addAll(userChanges(user, DefinitionsImage.EMPTY)));
+        for (Entry entry : entries(user -> true)) {
+            PutParameter compatibleChange = withoutGrant(entry.put);
+            changes.add(compatibleChange == null ? entry.put : compatibleChange);
+            if (compatibleChange != null) {
+                String encodedChange =
+                        Base64.getEncoder().encodeToString(encode(entry.put).array());
+                changes.add(new PutGlobalParameter(GRANT_WRAPPER_NAME, encodedChange));
             }
         }
         RecordWriter out = new RecordWriter();
@@ -84,8 +84,8 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         return DefinitionsSnapshot.of(out.toByteArray());
     }
 
-    private static DefinitionChange unwrapped(DefinitionChange change) {
-        return change instanceof PutGlobalParameter global && global.name().equals(WRAPPER)
+    private static DefinitionChange unwrap(DefinitionChange change) {
+        return change instanceof PutGlobalParameter global && global.name().equals(GRANT_WRAPPER_NAME)
                 ? ChangeCodec.read(new RecordReader(Base64.getDecoder().decode(String.valueOf(global.value()))))
                 : change;
     }
@@ -104,8 +104,8 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     static VhostDefinitions of(DefinitionsSnapshot snapshot, VhostName vhost) throws LinkException {
         try {
             DefinitionsImage image = DefinitionsImage.EMPTY;
-            for (DefinitionChange each : new RecordReader(snapshot.bytes()).getList(ChangeCodec::read)) {
-                image = unwrapped(each).applyTo(image).image();
+            for (DefinitionChange change : new RecordReader(snapshot.bytes()).getList(ChangeCodec::read)) {
+                image = unwrap(change).applyTo(image).image();
             }
             if (image.vhost(vhost) == null) {
                 throw new LinkException("the other cluster has no vhost '" + vhost + "'");
@@ -118,31 +118,31 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
 
     Set<String> queues() {
         return image.allQueues(vhost).values().stream()
-                .filter(each -> !each.isExclusive() && each.kind() != QueueKind.STANDBY)
-                .map(each -> each.name().value())
+                .filter(queue -> !queue.isExclusive() && queue.kind() != QueueKind.STANDBY)
+                .map(queue -> queue.name().value())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Those who have permissions in the vhost. */
     Set<UserName> users() {
         Set<UserName> users = new TreeSet<>();
-        image.permissions(vhost).forEach(each -> users.add(each.user()));
-        image.topicPermissions(vhost).forEach(each -> users.add(each.user()));
+        image.permissions(vhost).forEach(permission -> users.add(permission.user()));
+        image.topicPermissions(vhost).forEach(permission -> users.add(permission.user()));
         return users;
     }
 
     /** What gives the user the same password, tags and limits in the other image. */
-    List<DefinitionChange> ofUser(UserName name, DefinitionsImage other) {
+    List<DefinitionChange> userChanges(UserName name, DefinitionsImage target) {
         List<DefinitionChange> changes = new ArrayList<>();
         UserDefinition user = image.user(name);
-        if (user != null && !user.equals(other.user(name))) {
+        if (user != null && !user.equals(target.user(name))) {
             changes.add(new PutUser(user));
         }
         Set<String> limits = new TreeSet<>(image.userLimits(name).keySet());
-        limits.addAll(other.userLimits(name).keySet());
+        limits.addAll(target.userLimits(name).keySet());
         for (String limit : limits) {
             Object value = image.userLimits(name).get(limit);
-            if (!Objects.equals(value, other.userLimits(name).get(limit))) {
+            if (!Objects.equals(value, target.userLimits(name).get(limit))) {
                 changes.add(new SetUserLimit(name, limit, value instanceof Number number ? number.longValue() : null));
             }
         }
@@ -150,15 +150,16 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     }
 
     /** What the other image has too much. @param users whose permissions count */
-    List<DefinitionChange> removals(DefinitionsImage other, Set<UserName> users) {
-        List<Entry> wanted = entries(users::contains);
-        Set<ByteBuffer> puts = encoded(wanted.stream().map(Entry::put));
-        Set<ByteBuffer> replaced = encoded(
-                wanted.stream().filter(each -> !each.isImmutable()).flatMap(each -> Stream.ofNullable(each.remove)));
+    List<DefinitionChange> removals(DefinitionsImage target, Set<UserName> users) {
+        List<Entry> desired = entries(users::contains);
+        Set<ByteBuffer> puts = encode(desired.stream().map(Entry::put));
+        Set<ByteBuffer> replaced = encode(desired.stream()
+                .filter(entry -> !entry.isImmutable())
+                .flatMap(entry -> Stream.ofNullable(entry.remove)));
         List<DefinitionChange> removals = new ArrayList<>();
-        for (Entry each : new VhostDefinitions(other, vhost).entries(users::contains)) {
-            if (each.remove != null && !puts.contains(encoded(each.put)) && !replaced.contains(encoded(each.remove))) {
-                removals.add(each.remove);
+        for (Entry entry : new VhostDefinitions(target, vhost).entries(users::contains)) {
+            if (entry.remove != null && !puts.contains(encode(entry.put)) && !replaced.contains(encode(entry.remove))) {
+                removals.add(entry.remove);
             }
         }
         Collections.reverse(removals);
@@ -166,73 +167,77 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     }
 
     /** What the other image lacks once the {@link #removals} are made. */
-    List<DefinitionChange> additions(DefinitionsImage other, Set<UserName> users) {
-        Set<ByteBuffer> there = encoded(new VhostDefinitions(other, vhost)
+    List<DefinitionChange> additions(DefinitionsImage target, Set<UserName> users) {
+        Set<ByteBuffer> existing = encode(new VhostDefinitions(target, vhost)
                 .entries(users::contains).stream().map(Entry::put));
         return entries(users::contains).stream()
                 .map(Entry::put)
-                .filter(each -> !there.contains(encoded(each)))
+                .filter(change -> !existing.contains(encode(change)))
                 .toList();
     }
 
     /** What deletes all queues. A delay queue goes with its exchange. */
-    List<DefinitionChange> withoutQueues() {
+    List<DefinitionChange> queueDeletions() {
         return Stream.<DefinitionChange>concat(
                         image.exchanges(vhost).values().stream()
                                 .filter(DelayQueue::isNeededBy)
-                                .map(each -> new DeleteExchange(each.name(), false)),
+                                .map(exchange -> new DeleteExchange(exchange.name(), false)),
                         queues().stream().map(each -> new DeleteQueue(new QueueName(vhost, each))))
                 .toList();
     }
 
     /** In the order of their creation. Parameters come last, because a limit may be below the number of queues. */
     private List<Entry> entries(Predicate<UserName> users) {
-        List<Entry> all = new ArrayList<>();
+        List<Entry> entries = new ArrayList<>();
         VhostDefinition definition = image.vhost(vhost);
         if (definition != null) {
-            all.add(new Entry(new PutVhost(definition), null));
-            all.add(new Entry(new SetVhostSettings(vhost, image.vhostSettings(vhost)), null));
+            entries.add(new Entry(new PutVhost(definition), null));
+            entries.add(new Entry(new SetVhostSettings(vhost, image.vhostSettings(vhost)), null));
         }
         image.permissions(vhost).stream()
-                .filter(each -> users.test(each.user()))
-                .forEach(each -> all.add(new Entry(new PutPermission(each), new DeletePermission(each.user(), vhost))));
+                .filter(permission -> users.test(permission.user()))
+                .forEach(permission -> entries.add(
+                        new Entry(new PutPermission(permission), new DeletePermission(permission.user(), vhost))));
         image.topicPermissions(vhost).stream()
-                .filter(each -> users.test(each.user()))
-                .forEach(each -> all.add(new Entry(
-                        new PutTopicPermission(each), new DeleteTopicPermission(each.user(), vhost, each.exchange()))));
+                .filter(permission -> users.test(permission.user()))
+                .forEach(permission -> entries.add(new Entry(
+                        new PutTopicPermission(permission),
+                        new DeleteTopicPermission(permission.user(), vhost, permission.exchange()))));
         image.policies(vhost)
-                .forEach((name, each) -> all.add(new Entry(new PutPolicy(each), new DeletePolicy(vhost, name))));
+                .forEach(
+                        (name, policy) -> entries.add(new Entry(new PutPolicy(policy), new DeletePolicy(vhost, name))));
         image.operatorPolicies(vhost)
-                .forEach((name, each) ->
-                        all.add(new Entry(new PutOperatorPolicy(each), new DeleteOperatorPolicy(vhost, name))));
-        addTopology(all);
+                .forEach((name, policy) ->
+                        entries.add(new Entry(new PutOperatorPolicy(policy), new DeleteOperatorPolicy(vhost, name))));
+        addTopology(entries);
         image.parameters(vhost).stream()
-                .filter(each -> !LegacyReplicationLink.isOne(each))
-                .forEach(each -> all.add(
-                        new Entry(new PutParameter(each), new DeleteParameter(vhost, each.component(), each.name()))));
-        return all;
+                .filter(parameter -> !LegacyReplicationLink.isLegacyLink(parameter))
+                .forEach(parameter -> entries.add(new Entry(
+                        new PutParameter(parameter),
+                        new DeleteParameter(vhost, parameter.component(), parameter.name()))));
+        return entries;
     }
 
-    private void addTopology(List<Entry> all) {
+    private void addTopology(List<Entry> entries) {
         Set<String> queues = queues();
         image.allQueues(vhost).values().stream()
-                .filter(each -> queues.contains(each.name().value()))
-                .forEach(each -> all.add(new Entry(new DeclareQueue(each, null), new DeleteQueue(each.name()))));
+                .filter(queue -> queues.contains(queue.name().value()))
+                .forEach(queue -> entries.add(new Entry(new DeclareQueue(queue, null), new DeleteQueue(queue.name()))));
         Collection<ExchangeDefinition> exchanges = image.exchanges(vhost).values();
-        exchanges.forEach(
-                each -> all.add(new Entry(new DeclareExchange(each), new DeleteExchange(each.name(), false))));
+        exchanges.forEach(exchange ->
+                entries.add(new Entry(new DeclareExchange(exchange), new DeleteExchange(exchange.name(), false))));
         exchanges.stream()
-                .flatMap(each -> image.bindingsFrom(each.name()).stream())
-                .filter(each -> each.destination().kind() == Kind.EXCHANGE
-                        || queues.contains(each.destination().name()))
-                .forEach(each -> all.add(new Entry(new Bind(each), new Unbind(each))));
+                .flatMap(exchange -> image.bindingsFrom(exchange.name()).stream())
+                .filter(binding -> binding.destination().kind() == Kind.EXCHANGE
+                        || queues.contains(binding.destination().name()))
+                .forEach(binding -> entries.add(new Entry(new Bind(binding), new Unbind(binding))));
     }
 
-    private static Set<ByteBuffer> encoded(Stream<DefinitionChange> changes) {
-        return changes.map(VhostDefinitions::encoded).collect(Collectors.toSet());
+    private static Set<ByteBuffer> encode(Stream<DefinitionChange> changes) {
+        return changes.map(VhostDefinitions::encode).collect(Collectors.toSet());
     }
 
-    static ByteBuffer encoded(DefinitionChange change) {
+    static ByteBuffer encode(DefinitionChange change) {
         RecordWriter out = new RecordWriter();
         ChangeCodec.write(out, change);
         return ByteBuffer.wrap(out.toByteArray());

@@ -25,45 +25,48 @@ final class VhostRoleChanger {
      */
     @Nullable
     String follow(List<String> uris, boolean isForced) throws LinkException {
-        ClusterImage image = local.upToDate();
-        VhostReplicationState own = image.definitions().replication(local.name());
+        ClusterImage image = local.awaitCurrentImage();
+        VhostReplicationState localState = image.definitions().replication(local.name());
         Set<String> queues = new VhostDefinitions(image.definitions(), local.name()).queues();
-        boolean isPassive = own.role() == VhostReplicationState.Role.PASSIVE;
-        try (RemoteClusterConnection other = RemoteClusterConnection.connect(
-                uris, local.name(), 0, local.node().clock())) {
-            VhostSiteInfo site = active(other);
-            boolean isSame = site.pair().isSame(own.pair()) && !site.isSetBack(own) && !site.isAheadOf(own);
-            boolean isSuccessor = isSame && site.pair().term() >= own.pair().term() + (isPassive ? 0 : 1);
-            boolean isFormer =
-                    LegacyReplicationLink.in(image.definitions(), local.name()).isPresent();
-            if (!isSuccessor && !isForced && !isFormer) {
-                refuseIfInUse(queues, other);
+        boolean isPassive = localState.role() == VhostReplicationState.Role.PASSIVE;
+        try (RemoteClusterConnection remote = RemoteClusterConnection.connect(
+                uris, local.name(), 0, local.services().clock())) {
+            VhostSiteInfo site = requireActiveSite(remote);
+            boolean isSameLineage = site.pair().isSame(localState.pair())
+                    && !site.isRolledBack(localState)
+                    && !site.isAheadOf(localState);
+            boolean isSuccessor =
+                    isSameLineage && site.pair().term() >= localState.pair().term() + (isPassive ? 0 : 1);
+            boolean hasLegacyLink = LegacyReplicationLink.find(image.definitions(), local.name())
+                    .isPresent();
+            if (!isSuccessor && !isForced && !hasLegacyLink) {
+                refuseIfInUse(queues, remote);
             }
             boolean keepsProgress = isSuccessor && isPassive;
-            become(
+            becomePassive(
                     uris,
-                    keepsProgress ? own.pair() : isSame ? site.pair() : VhostReplicationState.Pair.NONE,
+                    keepsProgress ? localState.pair() : isSameLineage ? site.pair() : VhostReplicationState.Pair.NONE,
                     keepsProgress);
             return null;
         } catch (LinkException e) {
             if (!e.isUnreachable() || isForced || !(isPassive || queues.isEmpty())) {
                 throw e;
             }
-            become(uris, isPassive ? own.pair() : VhostReplicationState.Pair.NONE, isPassive);
+            becomePassive(uris, isPassive ? localState.pair() : VhostReplicationState.Pair.NONE, isPassive);
             return e.getMessage();
         }
     }
 
     /** Replaces the link of release 0.3.0, once the other cluster can answer. */
-    void convert(LegacyReplicationLink former) throws LinkException {
-        try (RemoteClusterConnection other = RemoteClusterConnection.connect(
-                former.source(), local.name(), 0, local.node().clock())) {
-            active(other);
+    void convertLegacyLink(LegacyReplicationLink legacyLink) throws LinkException {
+        try (RemoteClusterConnection remote = RemoteClusterConnection.connect(
+                legacyLink.source(), local.name(), 0, local.services().clock())) {
+            requireActiveSite(remote);
         }
         // An operator may have promoted the vhost meanwhile, by deleting the shovel.
-        local.change((current, image) ->
-                LegacyReplicationLink.in(image.definitions(), local.name()).isPresent()
-                        ? passive(current, former.source(), VhostReplicationState.Pair.NONE, false)
+        local.updateState((current, image) ->
+                LegacyReplicationLink.find(image.definitions(), local.name()).isPresent()
+                        ? toPassiveState(current, legacyLink.source(), VhostReplicationState.Pair.NONE, false)
                         : current);
         LOG.info(
                 "vhost '{}': the shovel '{}' is replaced by a replication link",
@@ -71,9 +74,9 @@ final class VhostRoleChanger {
                 VhostReplicationState.LINK_NAME);
     }
 
-    private VhostSiteInfo active(RemoteClusterConnection other) throws LinkException {
-        VhostSiteInfo site = other.ask(new LinkRequest.Hello()).site();
-        if (site.isIn(local.node().store().cluster())) {
+    private VhostSiteInfo requireActiveSite(RemoteClusterConnection remote) throws LinkException {
+        VhostSiteInfo site = remote.send(new LinkRequest.Hello()).site();
+        if (site.belongsTo(local.services().store().cluster())) {
             throw new LinkException(
                     "the URI leads to this cluster. Run 'standby follow' on the passive cluster, with the URIs of the active one");
         } else if (site.role() == VhostReplicationState.Role.PASSIVE) {
@@ -84,16 +87,16 @@ final class VhostRoleChanger {
     }
 
     /** Guards against a command that is run on the wrong cluster. */
-    private void refuseIfInUse(Set<String> queues, RemoteClusterConnection other) throws LinkException {
+    private void refuseIfInUse(Set<String> queues, RemoteClusterConnection remote) throws LinkException {
         DefinitionsSnapshot snapshot =
-                other.ask(new LinkRequest.Poll(0, false, List.of())).definitions();
-        Set<String> there = snapshot == null
+                remote.send(new LinkRequest.Poll(0, false, List.of())).definitions();
+        Set<String> remoteQueues = snapshot == null
                 ? Set.of()
                 : VhostDefinitions.of(snapshot, local.name()).queues();
-        Optional<String> withMessages = local.firstWithMessages(queues)
+        Optional<String> nonEmptyReason = local.firstWithMessages(queues)
                 .map(each -> "queue '" + each + "' here has messages, or does not answer");
-        Optional<String> reason = withMessages.or(() -> queues.stream()
-                .filter(each -> !there.contains(each))
+        Optional<String> reason = nonEmptyReason.or(() -> queues.stream()
+                .filter(each -> !remoteQueues.contains(each))
                 .findFirst()
                 .map(each -> "the other cluster does not have queue '" + each + "'"));
         if (reason.isPresent()) {
@@ -103,41 +106,41 @@ final class VhostRoleChanger {
         }
     }
 
-    private void become(List<String> uris, VhostReplicationState.Pair pair, boolean keepsProgress)
+    private void becomePassive(List<String> uris, VhostReplicationState.Pair pair, boolean keepsProgress)
             throws LinkException {
-        local.change((current, image) -> passive(current, uris, pair, keepsProgress));
-        LOG.info("vhost '{}' is passive, and replicates from {}", local.name(), RemoteClusterConnection.shown(uris));
+        local.updateState((current, image) -> toPassiveState(current, uris, pair, keepsProgress));
+        LOG.info("vhost '{}' is passive, and replicates from {}", local.name(), RemoteClusterConnection.redact(uris));
     }
 
-    private static VhostReplicationState passive(
+    private static VhostReplicationState toPassiveState(
             VhostReplicationState current, List<String> uris, VhostReplicationState.Pair pair, boolean keepsProgress) {
         return current.with(VhostReplicationState.Role.PASSIVE)
                 .withSource(uris)
                 .with(pair)
-                .with(keepsProgress ? current.copied() : VhostReplicationState.ReplicationProgress.NOTHING)
-                .with(keepsProgress ? current.history() : current.history().unmarked());
+                .with(keepsProgress ? current.progress() : VhostReplicationState.ReplicationProgress.NOTHING)
+                .with(keepsProgress ? current.history() : current.history().withoutMark());
     }
 
     /**
      * It also ends the switchover of a yielding vhost.
      *
-     * @param isHandedOver whether this is the last step of a switchover, rather than an operator's command
+     * @param isSwitchover whether this is the last step of a switchover, rather than an operator's command
      */
-    void promote(boolean isHandedOver) throws LinkException {
-        Optional<LegacyReplicationLink> former =
-                LegacyReplicationLink.in(local.upToDate().definitions(), local.name());
-        if (former.isPresent()) {
-            local.define(List.of(former.get().deletion()));
+    void promote(boolean isSwitchover) throws LinkException {
+        Optional<LegacyReplicationLink> legacyLink =
+                LegacyReplicationLink.find(local.awaitCurrentImage().definitions(), local.name());
+        if (legacyLink.isPresent()) {
+            local.applyDefinitions(List.of(legacyLink.get().deletion()));
         }
-        local.change((current, image) -> current.role() == VhostReplicationState.Role.PASSIVE
+        local.updateState((current, image) -> current.role() == VhostReplicationState.Role.PASSIVE
                 ? current.with(VhostReplicationState.Role.ACTIVE)
                         .with(new VhostReplicationState.Pair(
                                 current.pair().id(), current.pair().term() + 1))
                         .with(VhostReplicationState.ReplicationProgress.NOTHING)
                         .with(
-                                isHandedOver
+                                isSwitchover
                                         ? current.history()
-                                        : current.history().promoted())
+                                        : current.history().asPromoted())
                 : current.with(VhostReplicationState.Role.ACTIVE));
         LOG.info("vhost '{}' is active", local.name());
     }

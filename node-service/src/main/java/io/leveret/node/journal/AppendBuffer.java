@@ -21,45 +21,46 @@ final class AppendBuffer {
 
     private final int fileBytes;
     private final int chunkBytes;
-    private final int pooledMax;
+    private final int maxPooledChunks;
     private final ReentrantLock lock = new ReentrantLock();
     private final ArrayDeque<Chunk> pool = new ArrayDeque<>();
     /** The number of chunks that are or were in the pool. */
-    private int pooled;
+    private int pooledCount;
 
-    private final ArrayDeque<Chunk> full = new ArrayDeque<>();
+    private final ArrayDeque<Chunk> fullChunks = new ArrayDeque<>();
     /** Chunks that the writing thread has taken and that cannot be read from a file yet. */
-    private final ArrayDeque<Chunk> taken = new ArrayDeque<>();
+    private final ArrayDeque<Chunk> takenChunks = new ArrayDeque<>();
 
     private @Nullable Chunk current;
     private long end;
     private long previousEnd;
-    private long records;
-    private volatile long waitingBytes;
+    private long recordCount;
+    private volatile long pendingBytes;
     private volatile long writtenPosition;
 
     AppendBuffer(JournalSettings settings) {
         fileBytes = settings.logFileBytes();
         chunkBytes = Math.min(CHUNK_BYTES, fileBytes / 4);
         // The pool never shrinks, so it holds only the group that is being written and the next one.
-        long poolBytes = Math.min(settings.bufferBytesMax(), 2L * settings.groupBytesMax());
-        pooledMax = Math.max(4, (int) (poolBytes / chunkBytes));
+        long poolBytes = Math.min(settings.maxBufferBytes(), 2L * settings.maxGroupBytes());
+        maxPooledChunks = Math.max(4, (int) (poolBytes / chunkBytes));
     }
 
     /** Begins a new file. Called before the first append. */
-    void start(long sequence, long endOfPrevious) {
+    void start(long sequence, long previousFileEnd) {
         end = Positions.inLog(sequence, FILE_HEADER_BYTES);
-        previousEnd = endOfPrevious;
+        previousEnd = previousFileEnd;
         writtenPosition = end;
     }
 
     long append(long stream, int type, int metaBytes, ByteBuffer head, byte[] second, byte[] third) {
         int headBytes = head.remaining();
-        long payload = (long) headBytes + second.length + third.length;
-        if (payload > Journal.PAYLOAD_BYTES_MAX || metaBytes > Math.min(payload, Journal.META_BYTES_MAX)) {
-            throw new IllegalArgumentException("payload of " + payload + " bytes, " + metaBytes + " for the index");
+        long payloadBytes = (long) headBytes + second.length + third.length;
+        if (payloadBytes > Journal.MAX_PAYLOAD_BYTES || metaBytes > Math.min(payloadBytes, Journal.MAX_META_BYTES)) {
+            throw new IllegalArgumentException(
+                    "payload of " + payloadBytes + " bytes, " + metaBytes + " for the index");
         }
-        int length = RecordFraming.HEADER_BYTES + (int) payload;
+        int length = RecordFraming.HEADER_BYTES + (int) payloadBytes;
         int size = RecordFraming.aligned(length);
         lock.lock();
         try {
@@ -67,20 +68,20 @@ final class AppendBuffer {
             if (chunk == null || !chunk.fits(size)) {
                 chunk = nextChunk(size);
             }
-            int at = chunk.used;
+            int offsetInChunk = chunk.usedBytes;
             ByteBuffer target = chunk.bytes;
-            RecordFraming.putHeader(target, at, length, stream, type, metaBytes);
-            int next = at + RecordFraming.HEADER_BYTES;
+            RecordFraming.putHeader(target, offsetInChunk, length, stream, type, metaBytes);
+            int next = offsetInChunk + RecordFraming.HEADER_BYTES;
             target.put(next, head, head.position(), headBytes);
             next += headBytes;
             target.put(next, second);
             target.put(next + second.length, third);
-            chunk.used = at + size;
+            chunk.usedBytes = offsetInChunk + size;
             end = chunk.end();
-            records++;
+            recordCount++;
             // The field changes only while the lock is held.
-            waitingBytes = waitingBytes + size;
-            return chunk.position + at;
+            pendingBytes = pendingBytes + size;
+            return chunk.position + offsetInChunk;
         } finally {
             lock.unlock();
         }
@@ -88,20 +89,20 @@ final class AppendBuffer {
 
     private Chunk nextChunk(int size) {
         if (current != null) {
-            full.add(current);
+            fullChunks.add(current);
         }
-        int needed = RecordFraming.MARK_BYTES + size;
+        int requiredBytes = RecordFraming.MARK_BYTES + size;
         int offset = Positions.offset(end);
-        long endBefore = previousEnd;
+        long previousFileEnd = previousEnd;
         // A record that is larger than a log file gets a longer file of its own.
-        if (offset + needed > fileBytes && offset > FILE_HEADER_BYTES) {
-            endBefore = end;
-            end = Positions.inLog(Positions.file(end) + 1, FILE_HEADER_BYTES);
+        if (offset + requiredBytes > fileBytes && offset > FILE_HEADER_BYTES) {
+            previousFileEnd = end;
+            end = Positions.inLog(Positions.fileNumber(end) + 1, FILE_HEADER_BYTES);
             offset = FILE_HEADER_BYTES;
         }
-        Chunk chunk = needed > chunkBytes ? Chunk.single(needed) : pooledChunk();
-        chunk.begin(end, Math.max(needed, fileBytes - offset));
-        chunk.previousEnd = endBefore;
+        Chunk chunk = requiredBytes > chunkBytes ? Chunk.unpooled(requiredBytes) : pooledChunk();
+        chunk.reset(end, Math.max(requiredBytes, fileBytes - offset));
+        chunk.previousEnd = previousFileEnd;
         current = chunk;
         end = chunk.end();
         return chunk;
@@ -113,15 +114,15 @@ final class AppendBuffer {
         if (chunk != null) {
             return chunk;
         }
-        if (pooled == pooledMax) {
-            return Chunk.single(chunkBytes);
+        if (pooledCount == maxPooledChunks) {
+            return Chunk.unpooled(chunkBytes);
         }
-        pooled++;
+        pooledCount++;
         return Chunk.pooled(chunkBytes);
     }
 
     /** Adds a mark without records. Recovery uses the mark to tell durable records from a torn tail. */
-    void mark() {
+    void appendMark() {
         lock.lock();
         try {
             nextChunk(0);
@@ -131,20 +132,20 @@ final class AppendBuffer {
     }
 
     /** Takes the next chunks to write, including one that is not full. Takes at least one chunk if there is any. */
-    List<Chunk> take(int bytesMax) {
+    List<Chunk> takeGroup(int maxBytes) {
         lock.lock();
         try {
             if (current != null) {
-                full.add(current);
+                fullChunks.add(current);
                 current = null;
             }
             List<Chunk> group = new ArrayList<>();
             int size = 0;
-            while (!full.isEmpty() && (size == 0 || size + full.element().used <= bytesMax)) {
-                Chunk chunk = full.remove();
-                size += chunk.used;
+            while (!fullChunks.isEmpty() && (size == 0 || size + fullChunks.element().usedBytes <= maxBytes)) {
+                Chunk chunk = fullChunks.remove();
+                size += chunk.usedBytes;
                 group.add(chunk);
-                taken.add(chunk);
+                takenChunks.add(chunk);
             }
             return group;
         } finally {
@@ -153,19 +154,19 @@ final class AppendBuffer {
     }
 
     /** The files contain all chunks that were taken. */
-    void written() {
+    void onGroupWritten() {
         lock.lock();
         try {
-            long released = 0;
-            while (!taken.isEmpty()) {
-                Chunk chunk = taken.remove();
+            long writtenBytes = 0;
+            while (!takenChunks.isEmpty()) {
+                Chunk chunk = takenChunks.remove();
                 writtenPosition = chunk.end();
-                released += chunk.used - RecordFraming.MARK_BYTES;
+                writtenBytes += chunk.usedBytes - RecordFraming.MARK_BYTES;
                 if (chunk.bytes.isDirect()) {
                     pool.push(chunk);
                 }
             }
-            waitingBytes = waitingBytes - released;
+            pendingBytes = pendingBytes - writtenBytes;
         } finally {
             lock.unlock();
         }
@@ -173,7 +174,7 @@ final class AppendBuffer {
 
     /** A copy of a record, with its header; null when the record is already in a file. */
     @Nullable
-    ByteBuffer unwritten(long position) {
+    ByteBuffer copyIfBuffered(long position) {
         if (position < writtenPosition) {
             return null;
         }
@@ -183,13 +184,14 @@ final class AppendBuffer {
             if (chunk == null) {
                 return null;
             }
-            int at = (int) (position - chunk.position);
-            int left = chunk.used - at;
-            if (left < RecordFraming.HEADER_BYTES || !RecordFraming.isPlausible(chunk.bytes, at, left)) {
+            int offsetInChunk = (int) (position - chunk.position);
+            int remaining = chunk.usedBytes - offsetInChunk;
+            if (remaining < RecordFraming.HEADER_BYTES
+                    || !RecordFraming.isPlausible(chunk.bytes, offsetInChunk, remaining)) {
                 return null;
             }
-            byte[] copy = new byte[RecordFraming.length(chunk.bytes, at)];
-            chunk.bytes.get(at, copy);
+            byte[] copy = new byte[RecordFraming.length(chunk.bytes, offsetInChunk)];
+            chunk.bytes.get(offsetInChunk, copy);
             return ByteBuffer.wrap(copy);
         } finally {
             lock.unlock();
@@ -197,12 +199,12 @@ final class AppendBuffer {
     }
 
     private @Nullable Chunk find(long position) {
-        for (Chunk chunk : taken) {
+        for (Chunk chunk : takenChunks) {
             if (chunk.covers(position)) {
                 return chunk;
             }
         }
-        for (Chunk chunk : full) {
+        for (Chunk chunk : fullChunks) {
             if (chunk.covers(position)) {
                 return chunk;
             }
@@ -221,19 +223,19 @@ final class AppendBuffer {
     }
 
     /** Payload and header bytes that wait to be written, including those of the group that is being written. */
-    long waitingBytes() {
-        return waitingBytes;
+    long pendingBytes() {
+        return pendingBytes;
     }
 
     /** Whether at least one full chunk waits. */
-    boolean isPieceFull() {
-        return waitingBytes >= chunkBytes;
+    boolean hasFullChunk() {
+        return pendingBytes >= chunkBytes;
     }
 
-    long records() {
+    long recordCount() {
         lock.lock();
         try {
-            return records;
+            return recordCount;
         } finally {
             lock.unlock();
         }

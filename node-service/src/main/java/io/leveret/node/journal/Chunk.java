@@ -10,14 +10,14 @@ final class Chunk {
     final ByteBuffer bytes;
     /** The position of the mark. */
     long position;
-    /** The end of the previous file if this is the first chunk of a file, else {@link Journal#NOWHERE}. */
+    /** The end of the previous file if this is the first chunk of a file, else {@link Journal#NO_POSITION}. */
     long previousEnd;
 
     boolean isSealed;
     /** The number of bytes used, and the maximum before the file is full. */
-    int used;
+    int usedBytes;
 
-    int usedMax;
+    int maxUsedBytes;
 
     private Chunk(ByteBuffer bytes) {
         this.bytes = bytes;
@@ -29,28 +29,28 @@ final class Chunk {
     }
 
     /** A chunk that is used once. It is on the heap, like the messages. */
-    static Chunk single(int capacity) {
+    static Chunk unpooled(int capacity) {
         return new Chunk(ByteBuffer.allocate(capacity));
     }
 
-    void begin(long at, int sizeMax) {
-        position = at;
-        usedMax = Math.min(bytes.capacity(), sizeMax);
-        previousEnd = Journal.NOWHERE;
+    void reset(long startPosition, int maxBytes) {
+        position = startPosition;
+        maxUsedBytes = Math.min(bytes.capacity(), maxBytes);
+        previousEnd = Journal.NO_POSITION;
         isSealed = false;
         RecordFraming.putHeader(bytes, 0, RecordFraming.MARK_LENGTH, 0, RecordFraming.MARK, 0);
-        used = RecordFraming.MARK_BYTES;
+        usedBytes = RecordFraming.MARK_BYTES;
     }
 
     boolean fits(int size) {
-        return used + size <= usedMax;
+        return usedBytes + size <= maxUsedBytes;
     }
 
     long end() {
-        return position + used;
+        return position + usedBytes;
     }
 
-    boolean covers(long at) {
-        return at >= position && at < position + used;
+    boolean covers(long target) {
+        return target >= position && target < position + usedBytes;
     }
 }

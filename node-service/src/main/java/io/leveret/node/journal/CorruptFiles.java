@@ -7,22 +7,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Files with unreadable parts. The journal does not need them any more, but does not reuse or delete them at once:
- * somebody may want to look for more in them. Bound: {@link #KEPT_MAX} files, without the oldest.
+ * somebody may want to look for more in them. Bound: {@link #MAX_RETAINED_FILES} files, without the oldest.
  */
 final class CorruptFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptFiles.class);
     private static final String PREFIX = "damaged-";
-    private static final int KEPT_MAX = 4;
+    private static final int MAX_RETAINED_FILES = 4;
 
     private CorruptFiles() {}
 
     /** Renames a file that the journal has released, so that no later start reads it. */
-    static void keep(FileStorage storage, LogFile file) throws IOException {
+    static void quarantine(FileStorage storage, LogFile file) throws IOException {
         file.renameTo(PREFIX + file.name());
         LOG.warn("keeping the corrupt journal file {} for inspection; the node no longer needs it", file.name());
-        List<String> kept =
+        List<String> retained =
                 storage.list().stream().filter(each -> each.startsWith(PREFIX)).toList();
-        for (String oldest : kept.subList(0, Math.max(0, kept.size() - KEPT_MAX))) {
+        for (String oldest : retained.subList(0, Math.max(0, retained.size() - MAX_RETAINED_FILES))) {
             storage.open(oldest).delete();
         }
     }

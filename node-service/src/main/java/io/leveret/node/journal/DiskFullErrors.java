@@ -11,12 +11,12 @@ final class DiskFullErrors {
      * The JDK has no exception type for a full disk, only the text of the operating system. bin/run-node sets the
      * locale to English.
      */
-    static boolean is(IOException e) {
-        String text = e.getMessage();
-        if (text == null) {
+    static boolean isDiskFull(IOException e) {
+        String message = e.getMessage();
+        if (message == null) {
             return false;
         }
-        String lower = text.toLowerCase(Locale.ROOT);
-        return lower.contains("no space left") || lower.contains("disk quota exceeded");
+        String lowerCaseMessage = message.toLowerCase(Locale.ROOT);
+        return lowerCaseMessage.contains("no space left") || lowerCaseMessage.contains("disk quota exceeded");
     }
 }

@@ -32,15 +32,15 @@ final class DiskStorage implements FileStorage {
      */
     private static final int SLICE_BYTES = 1 << 20;
 
-    private final Path folder;
-    private final int openFilesMax;
+    private final Path directory;
+    private final int maxOpenFiles;
     private final ReentrantLock lock = new ReentrantLock();
     /** Open files, least recently used first. */
-    private final LinkedHashSet<DiskFile> open = new LinkedHashSet<>();
+    private final LinkedHashSet<DiskFile> openFiles = new LinkedHashSet<>();
 
-    DiskStorage(Path folder, int openFilesMax) throws IOException {
-        this.folder = FileTree.createFolders(folder);
-        this.openFilesMax = openFilesMax;
+    DiskStorage(Path directory, int maxOpenFiles) throws IOException {
+        this.directory = FileTree.createDirectories(directory);
+        this.maxOpenFiles = maxOpenFiles;
     }
 
     @Override
@@ -52,17 +52,17 @@ final class DiskStorage implements FileStorage {
 
     @Override
     public List<String> list() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(each -> each.getFileName().toString()).sorted().toList();
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(path -> path.getFileName().toString()).sorted().toList();
         }
     }
 
     @Override
-    public void syncFolder() throws FsyncFailedException {
+    public void syncDirectory() throws FsyncFailedException {
         try {
-            AtomicFile.fsyncFolder(folder);
+            AtomicFile.fsyncDirectory(directory);
         } catch (IOException e) {
-            throw new FsyncFailedException(folder.toString(), e);
+            throw new FsyncFailedException(directory.toString(), e);
         }
     }
 
@@ -70,7 +70,7 @@ final class DiskStorage implements FileStorage {
     public void close() {
         lock.lock();
         try {
-            for (DiskFile file : List.copyOf(open)) {
+            for (DiskFile file : List.copyOf(openFiles)) {
                 file.closeChannel();
             }
         } finally {
@@ -79,21 +79,21 @@ final class DiskStorage implements FileStorage {
     }
 
     /** The number of open files. */
-    int openFiles() {
+    int openFileCount() {
         lock.lock();
         try {
-            return open.size();
+            return openFiles.size();
         } finally {
             lock.unlock();
         }
     }
 
     /** Called while the lock is held. */
-    private void closeLeastUsed() {
-        Iterator<DiskFile> candidates = open.iterator();
-        while (open.size() > openFilesMax && candidates.hasNext()) {
+    private void closeLeastRecentlyUsed() {
+        Iterator<DiskFile> candidates = openFiles.iterator();
+        while (openFiles.size() > maxOpenFiles && candidates.hasNext()) {
             DiskFile candidate = candidates.next();
-            if (candidate.users == 0 && !candidate.isDirty) {
+            if (candidate.refCount == 0 && !candidate.isDirty) {
                 candidates.remove();
                 candidate.closeQuietly();
             }
@@ -103,7 +103,7 @@ final class DiskStorage implements FileStorage {
     private final class DiskFile implements LogFile {
         private String name;
         private @Nullable FileChannel channel;
-        private int users;
+        private int refCount;
         private volatile boolean isDirty;
 
         DiskFile(String name) {
@@ -113,30 +113,30 @@ final class DiskStorage implements FileStorage {
         private FileChannel acquire() throws IOException {
             lock.lock();
             try {
-                FileChannel now = channel;
-                if (now == null) {
-                    now = FileChannel.open(
-                            folder.resolve(name),
+                FileChannel current = channel;
+                if (current == null) {
+                    current = FileChannel.open(
+                            directory.resolve(name),
                             StandardOpenOption.CREATE,
                             StandardOpenOption.READ,
                             StandardOpenOption.WRITE);
-                    channel = now;
+                    channel = current;
                 }
-                users++;
-                open.remove(this);
-                open.add(this);
-                closeLeastUsed();
-                return now;
+                refCount++;
+                openFiles.remove(this);
+                openFiles.add(this);
+                closeLeastRecentlyUsed();
+                return current;
             } finally {
                 lock.unlock();
             }
         }
 
-        private void release(FileChannel used) {
+        private void release(FileChannel acquired) {
             lock.lock();
             try {
-                if (used.isOpen()) {
-                    users--;
+                if (acquired.isOpen()) {
+                    refCount--;
                 }
             } finally {
                 lock.unlock();
@@ -174,11 +174,11 @@ final class DiskStorage implements FileStorage {
             FileChannel file = acquire();
             try {
                 isDirty = true;
-                long at = offset;
+                long position = offset;
                 int end = source.limit();
                 while (source.position() < end) {
                     source.limit(Math.min(end, source.position() + SLICE_BYTES));
-                    at += file.write(source, at);
+                    position += file.write(source, position);
                 }
             } finally {
                 release(file);
@@ -221,7 +221,7 @@ final class DiskStorage implements FileStorage {
         public void renameTo(String newName) throws IOException {
             lock.lock();
             try {
-                Files.move(folder.resolve(name), folder.resolve(newName), StandardCopyOption.ATOMIC_MOVE);
+                Files.move(directory.resolve(name), directory.resolve(newName), StandardCopyOption.ATOMIC_MOVE);
                 name = newName;
             } finally {
                 lock.unlock();
@@ -233,7 +233,7 @@ final class DiskStorage implements FileStorage {
             lock.lock();
             try {
                 closeChannel();
-                Files.deleteIfExists(folder.resolve(name));
+                Files.deleteIfExists(directory.resolve(name));
             } finally {
                 lock.unlock();
             }
@@ -241,18 +241,18 @@ final class DiskStorage implements FileStorage {
 
         /** Called while the lock is held. */
         private void closeChannel() {
-            open.remove(this);
+            openFiles.remove(this);
             closeQuietly();
         }
 
         private void closeQuietly() {
-            FileChannel closing = channel;
+            FileChannel toClose = channel;
             channel = null;
-            users = 0;
+            refCount = 0;
             isDirty = false;
-            if (closing != null) {
+            if (toClose != null) {
                 try {
-                    closing.close();
+                    toClose.close();
                 } catch (IOException e) {
                     LOG.warn("cannot close journal file {}", name, e);
                 }

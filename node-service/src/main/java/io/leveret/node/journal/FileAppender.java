@@ -19,14 +19,14 @@ final class FileAppender {
     /** The position of offset 0. The CRC seeds of the records are computed from it. */
     private final long base;
 
-    private ByteBuffer waiting = ByteBuffer.allocate(16 << 10);
-    private long written;
-    private long unforced;
+    private ByteBuffer buffer = ByteBuffer.allocate(16 << 10);
+    private long writtenOffset;
+    private long unforcedBytes;
 
     FileAppender(LogFile file, long base, long offset) {
         this.file = file;
         this.base = base;
-        this.written = offset;
+        this.writtenOffset = offset;
     }
 
     LogFile file() {
@@ -35,62 +35,62 @@ final class FileAppender {
 
     /** The offset of the next record. */
     long end() {
-        return written + waiting.position();
+        return writtenOffset + buffer.position();
     }
 
     /** Adds a record with the remaining bytes of the payload, and returns its position. */
     long add(long stream, int type, int metaBytes, ByteBuffer payload) {
         int length = RecordFraming.HEADER_BYTES + payload.remaining();
         int size = RecordFraming.aligned(length);
-        makeRoom(size);
-        int at = waiting.position();
+        ensureCapacity(size);
+        int recordStart = buffer.position();
         long position = base + end();
-        RecordFraming.putHeader(waiting, at, length, stream, type, metaBytes);
-        waiting.position(at + RecordFraming.HEADER_BYTES).put(payload);
-        RecordFraming.seal(waiting, at, position);
-        waiting.clear().position(at + size);
+        RecordFraming.putHeader(buffer, recordStart, length, stream, type, metaBytes);
+        buffer.position(recordStart + RecordFraming.HEADER_BYTES).put(payload);
+        RecordFraming.seal(buffer, recordStart, position);
+        buffer.clear().position(recordStart + size);
         return position;
     }
 
     /** Leaves a hole up to an offset. */
     void skipTo(long offset) throws IOException {
         flush();
-        written = offset;
+        writtenOffset = offset;
     }
 
     /** Forgets everything from an offset on. */
-    void returnTo(long offset) {
-        waiting.position((int) Math.max(0, offset - written));
-        written = Math.min(written, offset);
+    void rewindTo(long offset) {
+        buffer.position((int) Math.max(0, offset - writtenOffset));
+        writtenOffset = Math.min(writtenOffset, offset);
     }
 
-    private void makeRoom(int size) {
-        if (waiting.remaining() < size) {
-            int needed = waiting.position() + size;
-            ByteBuffer larger = ByteBuffer.allocate(Math.max(needed, 2 * waiting.capacity()));
-            waiting = larger.put(waiting.flip());
+    private void ensureCapacity(int size) {
+        if (buffer.remaining() < size) {
+            int requiredBytes = buffer.position() + size;
+            ByteBuffer larger = ByteBuffer.allocate(Math.max(requiredBytes, 2 * buffer.capacity()));
+            buffer = larger.put(buffer.flip());
         }
     }
 
     /** Writes what waits if it is a megabyte or more. */
     void flushIfDue() throws IOException, FsyncFailedException {
-        if (waiting.position() >= FLUSH_BYTES) {
+        if (buffer.position() >= FLUSH_BYTES) {
             flush();
         }
-        if (unforced >= FORCE_BYTES) {
+        if (unforcedBytes >= FORCE_BYTES) {
             force();
         }
     }
 
     void flush() throws IOException {
-        int bytes = waiting.position();
+        int bytes = buffer.position();
         if (bytes > 0) {
-            file.write(waiting.duplicate().flip(), written);
-            written += bytes;
-            unforced += bytes;
-            waiting.clear();
-            if (waiting.capacity() > 2 * FLUSH_BYTES) {
-                waiting = ByteBuffer.allocate(FLUSH_BYTES);
+            file.write(buffer.duplicate().flip(), writtenOffset);
+            writtenOffset += bytes;
+            unforcedBytes += bytes;
+            buffer.clear();
+            if (buffer.capacity() > 2 * FLUSH_BYTES) {
+                buffer = ByteBuffer.allocate(FLUSH_BYTES);
             }
         }
     }
@@ -102,6 +102,6 @@ final class FileAppender {
         } catch (IOException e) {
             throw new FsyncFailedException(file.name(), e);
         }
-        unforced = 0;
+        unforcedBytes = 0;
     }
 }

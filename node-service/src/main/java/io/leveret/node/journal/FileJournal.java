@@ -33,31 +33,31 @@ import org.slf4j.LoggerFactory;
  */
 public final class FileJournal implements Journal {
     private static final Logger LOG = LoggerFactory.getLogger(FileJournal.class);
-    private static final byte[] NOTHING = {};
-    private static final int OPEN_FILES_MAX = 128;
+    private static final byte[] EMPTY = {};
+    private static final int MAX_OPEN_FILES = 128;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long MAX_LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final FileStorage storage;
     private final JournalSettings settings;
-    private final FaultHandler faults;
+    private final FaultHandler faultHandler;
     private final AppendBuffer buffer;
     private final GroupCounters counters;
     private final WriteAheadLog log;
-    private final JournalCompaction background;
+    private final JournalCompaction compaction;
     private final JournalReader reader;
     /** Null when no other process may take the folder over. */
     private final @Nullable WriteLease lease;
 
     private final List<LongConsumer> durableListeners = new CopyOnWriteArrayList<>();
-    private final List<Runnable> relievedListeners = new CopyOnWriteArrayList<>();
+    private final List<Runnable> congestionClearedListeners = new CopyOnWriteArrayList<>();
 
     private @Nullable Worker writerThread;
     private @Nullable Worker readerThread;
     private @Nullable Worker backgroundThread;
     private boolean isThreaded;
     private boolean isOpen;
-    private volatile boolean isCommitWanted;
+    private volatile boolean isCommitRequested;
     /** The writing thread has nothing to do and sleeps until it is woken. */
     private volatile boolean isAsleep;
 
@@ -66,45 +66,53 @@ public final class FileJournal implements Journal {
 
     private final AtomicBoolean isCongested = new AtomicBoolean();
     private volatile boolean isDiskFull;
-    private volatile boolean isBackgroundShort;
+    private volatile boolean isCompactionOutOfSpace;
     private volatile boolean isFailed;
     /** The writing thread writes everything below this position without delay. */
     private long commitTarget;
 
     private boolean hasWaited;
 
-    FileJournal(FileStorage storage, JournalSettings settings, NodeClock clock, FaultHandler faults) {
-        this(storage, settings, clock, faults, null);
+    FileJournal(FileStorage storage, JournalSettings settings, NodeClock clock, FaultHandler faultHandler) {
+        this(storage, settings, clock, faultHandler, null);
     }
 
     private FileJournal(
             FileStorage storage,
             JournalSettings settings,
             NodeClock clock,
-            FaultHandler faults,
+            FaultHandler faultHandler,
             @Nullable WriteLease lease) {
         this.storage = storage;
         this.lease = lease;
         this.settings = settings;
-        this.faults = faults;
+        this.faultHandler = faultHandler;
         buffer = new AppendBuffer(settings);
         counters = new GroupCounters(clock);
         log = new WriteAheadLog(storage, buffer, settings, counters);
-        background = new JournalCompaction(storage, log, buffer, settings, clock, new BackgroundCallbacks());
-        reader = new JournalReader(buffer, background::find, clock);
+        compaction = new JournalCompaction(storage, log, buffer, settings, clock, new BackgroundCallbacks());
+        reader = new JournalReader(buffer, compaction::find, clock);
     }
 
     /** Opens the journal of a folder and creates the folder if necessary. Call {@link #recover} next. */
-    public static FileJournal open(Path folder, JournalSettings settings, NodeClock clock, FaultHandler faults)
+    public static FileJournal open(Path directory, JournalSettings settings, NodeClock clock, FaultHandler faultHandler)
             throws IOException {
-        return open(new DiskStorage(folder, OPEN_FILES_MAX), settings, clock, faults);
+        return open(new DiskStorage(directory, MAX_OPEN_FILES), settings, clock, faultHandler);
     }
 
-    /** Opens a journal as above. @param deadline hears of each operation on the disk */
+    /** Opens a journal as above. @param stallDetector hears of each operation on the disk */
     public static FileJournal open(
-            Path folder, JournalSettings settings, NodeClock clock, FaultHandler faults, DiskStallDetector deadline)
+            Path directory,
+            JournalSettings settings,
+            NodeClock clock,
+            FaultHandler faultHandler,
+            DiskStallDetector stallDetector)
             throws IOException {
-        return open(new TimedStorage(new DiskStorage(folder, OPEN_FILES_MAX), deadline), settings, clock, faults);
+        return open(
+                new TimedStorage(new DiskStorage(directory, MAX_OPEN_FILES), stallDetector),
+                settings,
+                clock,
+                faultHandler);
     }
 
     /**
@@ -112,23 +120,23 @@ public final class FileJournal implements Journal {
      * filled the folder, or it is empty. The writing thread renews the lease as soon as the journal has recovered.
      */
     public static FileJournal openLeased(
-            Path folder,
+            Path directory,
             JournalSettings settings,
             NodeClock clock,
-            FaultHandler faults,
-            DiskStallDetector deadline,
+            FaultHandler faultHandler,
+            DiskStallDetector stallDetector,
             WriteLease lease)
             throws IOException {
-        FileStorage files = new TimedStorage(new DiskStorage(folder, OPEN_FILES_MAX), deadline);
+        FileStorage files = new TimedStorage(new DiskStorage(directory, MAX_OPEN_FILES), stallDetector);
         FileJournal journal =
-                new FileJournal(new LeasedStorage(files, lease), settings.inherited(), clock, faults, lease);
+                new FileJournal(new LeasedStorage(files, lease), settings.inherited(), clock, faultHandler, lease);
         journal.isThreaded = true;
         return journal;
     }
 
     /** A journal on these files, with threads of its own. */
-    static FileJournal open(FileStorage storage, JournalSettings settings, NodeClock clock, FaultHandler faults) {
-        FileJournal journal = new FileJournal(storage, settings, clock, faults);
+    static FileJournal open(FileStorage storage, JournalSettings settings, NodeClock clock, FaultHandler faultHandler) {
+        FileJournal journal = new FileJournal(storage, settings, clock, faultHandler);
         journal.isThreaded = true;
         return journal;
     }
@@ -137,17 +145,18 @@ public final class FileJournal implements Journal {
     public RecoveryReport recover(RecoveryVisitor visitor) {
         RecoveryReport report;
         try {
-            report = background.recover(visitor);
+            report = compaction.recover(visitor);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the journal", e);
         }
         isOpen = true;
         if (isThreaded) {
-            WriteLease held = lease;
-            Worker.Step step = held == null ? this::writeStep : () -> Math.min(writeStep(), held.renew());
-            writerThread = Worker.start("journal-writer", step, faults);
-            readerThread = Worker.start("journal-reader", this::readStep, faults);
-            backgroundThread = Worker.start("journal-background", this::backgroundStep, faults);
+            WriteLease currentLease = lease;
+            Worker.Step step =
+                    currentLease == null ? this::writeStep : () -> Math.min(writeStep(), currentLease.renew());
+            writerThread = Worker.start("journal-writer", step, faultHandler);
+            readerThread = Worker.start("journal-reader", this::readStep, faultHandler);
+            backgroundThread = Worker.start("journal-background", this::backgroundStep, faultHandler);
         }
         return report;
     }
@@ -157,16 +166,18 @@ public final class FileJournal implements Journal {
     /** Writes one group if one is due. Returns how long to wait before the next step, in nanoseconds. */
     long writeStep() {
         if (isFailed) {
-            return Worker.UNTIL_RUNG;
+            return Worker.UNTIL_WOKEN;
         }
         isAsleep = false;
         isWriting = false;
-        if (isCommitWanted) {
-            isCommitWanted = false;
+        if (isCommitRequested) {
+            isCommitRequested = false;
             commitTarget = buffer.end();
         }
-        boolean isDue =
-                log.hasGroup() || log.durable() < commitTarget || buffer.isPieceFull() || (hasWaited && hasWork());
+        boolean isDue = log.hasPendingGroup()
+                || log.durable() < commitTarget
+                || buffer.hasFullChunk()
+                || (hasWaited && hasWork());
         if (isDue) {
             hasWaited = false;
             return writeGroup();
@@ -174,23 +185,23 @@ public final class FileJournal implements Journal {
         updateCongestion();
         if (hasWork()) {
             hasWaited = true;
-            return settings.lazyNanos();
+            return settings.maxSyncDelayNanos();
         }
         hasWaited = false;
         log.markEnd();
         isAsleep = true;
         // An append between the two lines either sees that the writer sleeps, or this line sees the append.
-        return hasWork() ? 0 : Worker.UNTIL_RUNG;
+        return hasWork() ? 0 : Worker.UNTIL_WOKEN;
     }
 
     private boolean hasWork() {
-        return buffer.waitingBytes() > 0;
+        return buffer.pendingBytes() > 0;
     }
 
     private long writeGroup() {
         isWriting = true;
-        long began = counters.now();
-        long fileBefore = Positions.file(log.durable());
+        long startNanos = counters.now();
+        long previousFile = Positions.fileNumber(log.durable());
         try {
             if (!log.writeGroup()) {
                 commitTarget = log.durable();
@@ -208,37 +219,37 @@ public final class FileJournal implements Journal {
         }
         updateCongestion();
         // The next file has taken a spare one, and the oldest may be due for release.
-        ring(backgroundThread, Positions.file(durable) != fileBefore);
-        return gather(counters.now() - began);
+        wakeUpIf(backgroundThread, Positions.fileNumber(durable) != previousFile);
+        return lingerNanos(counters.now() - startNanos);
     }
 
     /**
      * Records that came during an fsync show that clients do not all wait for it. The next group then gathers for as long as
      * the last one took, which saves fsyncs. A lone publisher that waits for each confirm is not delayed.
      */
-    private long gather(long groupNanos) {
-        return isCommitWanted && !buffer.isPieceFull() ? Math.min(groupNanos, GATHER_NANOS_MAX) : 0;
+    private long lingerNanos(long groupNanos) {
+        return isCommitRequested && !buffer.hasFullChunk() ? Math.min(groupNanos, MAX_LINGER_NANOS) : 0;
     }
 
     private void updateCongestion() {
-        long bound = isCongested.get() ? settings.bufferBytesMax() / 2 : settings.bufferBytesMax();
-        boolean isNow = isDiskFull || background.isOverfull() || buffer.waitingBytes() > bound;
-        if (isNow) {
+        long threshold = isCongested.get() ? settings.maxBufferBytes() / 2 : settings.maxBufferBytes();
+        boolean isCongestedNow = isDiskFull || compaction.isOverfull() || buffer.pendingBytes() > threshold;
+        if (isCongestedNow) {
             isCongested.set(true);
         } else if (isCongested.getAndSet(false)) {
             // The flag changes in one atomic step, so a caller that saw congestion also hears of its end.
-            relievedListeners.forEach(Runnable::run);
+            congestionClearedListeners.forEach(Runnable::run);
         }
     }
 
-    private long retryOrFail(String what, IOException e) {
-        if (!DiskFullErrors.is(e)) {
-            return fail(what + " failed", e);
+    private long retryOrFail(String operation, IOException e) {
+        if (!DiskFullErrors.isDiskFull(e)) {
+            return fail(operation + " failed", e);
         }
         if (!isDiskFull) {
             LOG.error(
                     "disk full while {}: {}. The pending writes are not confirmed, and will be retried. Free disk space",
-                    what,
+                    operation,
                     Causes.describe(e));
         }
         isDiskFull = true;
@@ -246,56 +257,56 @@ public final class FileJournal implements Journal {
         return RETRY_NANOS;
     }
 
-    private long fail(@Nullable String what, Exception e) {
+    private long fail(@Nullable String message, Exception e) {
         isFailed = true;
         isCongested.set(true);
-        faults.fatal("journal: " + what, e);
-        return Worker.UNTIL_RUNG;
+        faultHandler.onFatalError("journal: " + message, e);
+        return Worker.UNTIL_WOKEN;
     }
 
     // ---- the other threads
 
     long readStep() {
-        return reader.step() ? 0 : Worker.UNTIL_RUNG;
+        return reader.step() ? 0 : Worker.UNTIL_WOKEN;
     }
 
     long backgroundStep() {
         if (isFailed) {
-            return Worker.UNTIL_RUNG;
+            return Worker.UNTIL_WOKEN;
         }
-        boolean wasOverfull = background.isOverfull();
+        boolean wasOverfull = compaction.isOverfull();
         try {
-            long wait = background.step();
-            isBackgroundShort = false;
-            ring(writerThread, wasOverfull != background.isOverfull());
-            return wait;
+            long waitNanos = compaction.step();
+            isCompactionOutOfSpace = false;
+            wakeUpIf(writerThread, wasOverfull != compaction.isOverfull());
+            return waitNanos;
         } catch (FsyncFailedException e) {
             return fail(e.getMessage(), e);
         } catch (IOException e) {
-            if (!DiskFullErrors.is(e)) {
+            if (!DiskFullErrors.isDiskFull(e)) {
                 return fail("compaction failed", e);
             }
-            if (!isBackgroundShort) {
+            if (!isCompactionOutOfSpace) {
                 LOG.error(
                         "disk full while compacting the journal: {}."
                                 + " The write-ahead log grows until a retry succeeds. Free disk space",
                         Causes.describe(e));
             }
-            isBackgroundShort = true;
+            isCompactionOutOfSpace = true;
             return RETRY_NANOS;
         }
     }
 
-    private static void ring(@Nullable Worker worker, boolean isNeeded) {
-        if (worker != null && isNeeded) {
-            worker.ring();
+    private static void wakeUpIf(@Nullable Worker worker, boolean condition) {
+        if (worker != null && condition) {
+            worker.wakeUp();
         }
     }
 
     private final class BackgroundCallbacks implements JournalCompaction.Callbacks {
         @Override
-        public void ringBackground() {
-            ring(backgroundThread, true);
+        public void wakeUpBackground() {
+            wakeUpIf(backgroundThread, true);
         }
 
         @Override
@@ -306,7 +317,7 @@ public final class FileJournal implements Journal {
         @Override
         public void fence(Runnable task) {
             reader.fence(task);
-            ring(readerThread, true);
+            wakeUpIf(readerThread, true);
         }
 
         @Override
@@ -318,40 +329,40 @@ public final class FileJournal implements Journal {
     // ---- the port
 
     @Override
-    public void setReleaseOwner(ReclaimHandler owner) {
-        background.setOwner(owner);
-        ring(backgroundThread, true);
+    public void setReclaimHandler(ReclaimHandler owner) {
+        compaction.setReclaimHandler(owner);
+        wakeUpIf(backgroundThread, true);
     }
 
     @Override
     public long append(long stream, int type, int metaBytes, ByteBuffer head, byte[] second, byte[] third) {
-        if (type < 1 || type > TYPE_MAX) {
+        if (type < 1 || type > MAX_TYPE) {
             throw new IllegalArgumentException("record type " + type);
         }
         long position = buffer.append(stream, type, metaBytes, head, second, third);
-        appended();
+        onAppended();
         return position;
     }
 
     @Override
     public long append(long stream, int type, int metaBytes, ByteBuffer payload) {
-        return append(stream, type, metaBytes, payload, NOTHING, NOTHING);
+        return append(stream, type, metaBytes, payload, EMPTY, EMPTY);
     }
 
-    private void appended() {
+    private void onAppended() {
         // The flag is set before the ring, because only the writer's next step clears it.
-        if (!isCongested.get() && buffer.waitingBytes() > settings.bufferBytesMax()) {
+        if (!isCongested.get() && buffer.pendingBytes() > settings.maxBufferBytes()) {
             isCongested.set(true);
         }
-        if (isAsleep || buffer.isPieceFull()) {
-            ring(writerThread, true);
+        if (isAsleep || buffer.hasFullChunk()) {
+            wakeUpIf(writerThread, true);
         }
     }
 
     @Override
     public void commit() {
-        isCommitWanted = true;
-        ring(writerThread, !isWriting);
+        isCommitRequested = true;
+        wakeUpIf(writerThread, !isWriting);
     }
 
     @Override
@@ -370,32 +381,32 @@ public final class FileJournal implements Journal {
     }
 
     @Override
-    public void addRelievedListener(Runnable listener) {
-        relievedListeners.add(listener);
+    public void addCongestionClearedListener(Runnable listener) {
+        congestionClearedListeners.add(listener);
     }
 
     @Override
     public void read(long stream, long[] positions, ReadCallback callback) {
         reader.read(stream, positions, callback);
-        ring(readerThread, true);
+        wakeUpIf(readerThread, true);
     }
 
     @Override
-    public CompletionStage<Void> readBack(long stream, RecoveryVisitor visitor) {
-        return background.readBack(stream, visitor);
+    public CompletionStage<Void> replayStream(long stream, RecoveryVisitor visitor) {
+        return compaction.replayStream(stream, visitor);
     }
 
     @Override
     public void discard(long stream, long position) {
         if (Positions.isInSegment(position)) {
-            background.discard(stream, position);
+            compaction.discard(stream, position);
         }
     }
 
     @Override
     public void drop(long stream) {
-        buffer.append(stream, RecordFraming.DROP, 0, ByteBuffer.allocate(0), NOTHING, NOTHING);
-        appended();
+        buffer.append(stream, RecordFraming.DROP, 0, ByteBuffer.allocate(0), EMPTY, EMPTY);
+        onAppended();
     }
 
     /** The end of the log, for tests. */
@@ -406,22 +417,22 @@ public final class FileJournal implements Journal {
     @Override
     public JournalStatistics statistics() {
         return new JournalStatistics(
-                buffer.records(),
+                buffer.recordCount(),
                 counters.groups(),
                 counters.bytes(),
                 counters.writeNanos(),
                 counters.fsyncs(),
-                counters.nanos(),
-                reader.records(),
-                reader.nanos(),
-                background.copiedBytes(),
-                background.releasedFiles(),
-                buffer.waitingBytes(),
+                counters.fsyncNanos(),
+                reader.recordsRead(),
+                reader.readNanos(),
+                compaction.copiedBytes(),
+                compaction.reclaimedFiles(),
+                buffer.pendingBytes(),
                 log.files().size(),
-                background.segments().count(),
-                background.segments().bytes(),
+                compaction.segments().count(),
+                compaction.segments().bytes(),
                 isCongested.get(),
-                isDiskFull || isBackgroundShort);
+                isDiskFull || isCompactionOutOfSpace);
     }
 
     @Override
@@ -430,7 +441,7 @@ public final class FileJournal implements Journal {
         stop(readerThread);
         stop(writerThread);
         if (isOpen && !isFailed) {
-            writeRest();
+            flushRemaining();
         }
         storage.close();
     }
@@ -442,13 +453,13 @@ public final class FileJournal implements Journal {
     }
 
     /** The last mark tells the next recovery that everything before it was durable. */
-    private void writeRest() {
+    private void flushRemaining() {
         try {
-            boolean isMore = true;
-            while (isMore) {
-                isMore = log.writeGroup();
+            boolean hasMore = true;
+            while (hasMore) {
+                hasMore = log.writeGroup();
             }
-            buffer.mark();
+            buffer.appendMark();
             log.writeGroup();
         } catch (IOException e) {
             LOG.error("cannot flush the write-ahead log at shutdown; the unwritten records were not confirmed", e);

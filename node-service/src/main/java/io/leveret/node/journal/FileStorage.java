@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The files of a journal in one folder, on a disk or simulated in tests. Creations, renames and deletions are durable
- * after {@link #syncFolder}, bytes after {@link LogFile#force}.
+ * after {@link #syncDirectory}, bytes after {@link LogFile#force}.
  */
 interface FileStorage extends AutoCloseable {
     /** The file of this name. Creates an empty one if there is none. */
@@ -17,7 +17,7 @@ interface FileStorage extends AutoCloseable {
      * @throws FsyncFailedException for any cause, even a full disk, because it is then unknown which names are on the
      *     disk
      */
-    void syncFolder() throws FsyncFailedException;
+    void syncDirectory() throws FsyncFailedException;
 
     @Override
     void close();

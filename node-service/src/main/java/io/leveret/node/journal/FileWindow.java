@@ -18,15 +18,15 @@ final class FileWindow {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileWindow.class);
 
-    private long unremarkableBytes = 2 * HeapBudget.LARGEST_BODY.bytes();
-    private final ByteBuffer usual = ByteBuffer.allocateDirect(BYTES);
-    /** On the heap while it has a record that is larger than {@link #usual}. */
-    private ByteBuffer buffer = usual;
+    private long warnThresholdBytes = 2 * HeapBudget.LARGEST_BODY.bytes();
+    private final ByteBuffer defaultBuffer = ByteBuffer.allocateDirect(BYTES);
+    /** On the heap while it has a record that is larger than {@link #defaultBuffer}. */
+    private ByteBuffer buffer = defaultBuffer;
 
     private @Nullable LogFile file;
-    private long start;
-    private int filled;
-    private int at;
+    private long bufferOffset;
+    private int filledBytes;
+    private int recordStart;
 
     private boolean hasHeaderChecks = true;
 
@@ -39,93 +39,94 @@ final class FileWindow {
 
     /** Reads a record, and reads ahead by the size of the window. For sequential reads. */
     @Nullable
-    ByteBuffer record(LogFile from, long position) throws IOException {
-        return record(from, position, BYTES);
+    ByteBuffer readRecord(LogFile source, long position) throws IOException {
+        return readRecord(source, position, BYTES);
     }
 
     /**
      * The payload of the intact record at a position, valid until the next call; null when there is none. The methods
      * below return the fields of its header.
      *
-     * @param ahead number of bytes to read from here if the record is not in the window
+     * @param readAheadBytes number of bytes to read from here if the record is not in the window
      */
     @Nullable
-    ByteBuffer record(LogFile from, long position, int ahead) throws IOException {
+    ByteBuffer readRecord(LogFile source, long position, int readAheadBytes) throws IOException {
         long offset = Positions.offset(position);
-        return record(from, position - offset, offset, ahead);
+        return readRecord(source, position - offset, offset, readAheadBytes);
     }
 
-    /** {@link #record(LogFile, long, int)} at any offset, also behind those that a position can say. */
+    /** {@link #readRecord(LogFile, long, int)} at any offset, also behind those that a position can say. */
     @Nullable
-    ByteBuffer record(LogFile from, long base, long offset, int ahead) throws IOException {
-        boolean wasInMemory = covers(from, offset);
-        ByteBuffer payload = tryRecord(from, base, offset, Math.max(ahead, SINGLE_READ_BYTES));
-        if (payload == null && wasInMemory) {
+    ByteBuffer readRecord(LogFile source, long base, long offset, int readAheadBytes) throws IOException {
+        boolean wasBuffered = covers(source, offset);
+        ByteBuffer payload = tryReadRecord(source, base, offset, Math.max(readAheadBytes, SINGLE_READ_BYTES));
+        if (payload == null && wasBuffered) {
             // The window may be out of date, because the file may have grown or been reused.
             file = null;
-            payload = tryRecord(from, base, offset, Math.max(ahead, SINGLE_READ_BYTES));
+            payload = tryReadRecord(source, base, offset, Math.max(readAheadBytes, SINGLE_READ_BYTES));
         }
         return payload;
     }
 
-    private @Nullable ByteBuffer tryRecord(LogFile from, long base, long offset, int ahead) throws IOException {
-        if (!load(from, offset, RecordFraming.HEADER_BYTES, ahead)) {
+    private @Nullable ByteBuffer tryReadRecord(LogFile source, long base, long offset, int readAheadBytes)
+            throws IOException {
+        if (!load(source, offset, RecordFraming.HEADER_BYTES, readAheadBytes)) {
             return null;
         }
-        if (!isHeaderIntact(base + offset, Journal.PAYLOAD_BYTES_MAX + (long) RecordFraming.HEADER_BYTES)) {
+        if (!verifyHeader(base + offset, Journal.MAX_PAYLOAD_BYTES + (long) RecordFraming.HEADER_BYTES)) {
             return null;
         }
-        int length = RecordFraming.length(buffer, at);
+        int length = RecordFraming.length(buffer, recordStart);
         // A damaged length could ask for a huge buffer, so the size of the file is checked first.
-        if (at + length > filled && offset + length > from.size()) {
+        if (recordStart + length > filledBytes && offset + length > source.size()) {
             return null;
         }
-        if (!load(from, offset, length, Math.max(ahead, length))) {
+        if (!load(source, offset, length, Math.max(readAheadBytes, length))) {
             return null;
         }
-        return isIntact(at, base + offset) ? RecordFraming.payload(buffer, at) : null;
+        return isIntact(recordStart, base + offset) ? RecordFraming.payload(buffer, recordStart) : null;
     }
 
     /** The stream of the record that was read last. */
     long stream() {
-        return RecordFraming.stream(buffer, at);
+        return RecordFraming.stream(buffer, recordStart);
     }
 
     int type() {
-        return RecordFraming.type(buffer, at);
+        return RecordFraming.type(buffer, recordStart);
     }
 
     int metaBytes() {
-        return RecordFraming.metaBytes(buffer, at);
+        return RecordFraming.metaBytes(buffer, recordStart);
     }
 
     /** The size of the record that was read last, with header and padding. */
     int size() {
-        return RecordFraming.aligned(RecordFraming.length(buffer, at));
+        return RecordFraming.aligned(RecordFraming.length(buffer, recordStart));
     }
 
     /**
      * Whether the header of the record at an offset can be trusted, whatever its payload is. Then the methods above
      * return its fields.
      */
-    boolean isHeaderIntact(LogFile from, long base, long offset, long end) throws IOException {
-        return load(from, offset, RecordFraming.HEADER_BYTES, BYTES) && isHeaderIntact(base + offset, end - offset);
+    boolean verifyHeader(LogFile source, long base, long offset, long end) throws IOException {
+        return load(source, offset, RecordFraming.HEADER_BYTES, BYTES) && verifyHeader(base + offset, end - offset);
     }
 
-    private boolean isHeaderIntact(long position, long available) {
-        boolean isIntact = RecordFraming.isPlausible(buffer, at, available)
+    private boolean verifyHeader(long position, long available) {
+        boolean isIntact = RecordFraming.isPlausible(buffer, recordStart, available)
                 && (hasHeaderChecks
-                        ? RecordFraming.isHeaderIntact(buffer, at, position)
-                        : RecordFraming.isUnchecked(buffer, at));
+                        ? RecordFraming.isHeaderIntact(buffer, recordStart, position)
+                        : RecordFraming.lacksHeaderChecksum(buffer, recordStart));
         buffer.clear();
         return isIntact;
     }
 
     /** The offset of the first intact record between two offsets, or -1. Takes one pass over the bytes. */
-    long next(LogFile from, long base, long first, long end) throws IOException {
-        long offset = first + 7 & ~7L;
-        while (offset + RecordFraming.HEADER_BYTES <= end && load(from, offset, RecordFraming.HEADER_BYTES, BYTES)) {
-            if (isHeaderIntact(base + offset, end - offset) && tryRecord(from, base, offset, BYTES) != null) {
+    long findNextRecord(LogFile source, long base, long startOffset, long end) throws IOException {
+        long offset = startOffset + 7 & ~7L;
+        while (offset + RecordFraming.HEADER_BYTES <= end && load(source, offset, RecordFraming.HEADER_BYTES, BYTES)) {
+            if (verifyHeader(base + offset, end - offset) && tryReadRecord(source, base, offset, BYTES) != null) {
                 return offset;
             }
             offset += Long.BYTES;
@@ -134,22 +135,22 @@ final class FileWindow {
     }
 
     /** The offset of the first mark between two offsets, or -1. */
-    long findMark(LogFile from, long base, long offset, long end) throws IOException {
-        return find(from, base, offset, end, RecordFraming.MARK, RecordFraming.MARK_LENGTH);
+    long findMark(LogFile source, long base, long offset, long end) throws IOException {
+        return find(source, base, offset, end, RecordFraming.MARK, RecordFraming.MARK_LENGTH);
     }
 
     /** The offset of the first intact record of this type and length between two offsets, or -1. */
-    long find(LogFile from, long base, long offset, long end, int type, int length) throws IOException {
-        long next = offset + 7 & ~7L;
-        while (next + length <= end && load(from, next, length, BYTES)) {
-            long last = Math.min(end, start + filled) - length;
-            for (; next <= last; next += 8) {
-                int index = (int) (next - start);
+    long find(LogFile source, long base, long offset, long end, int type, int length) throws IOException {
+        long candidate = offset + 7 & ~7L;
+        while (candidate + length <= end && load(source, candidate, length, BYTES)) {
+            long lastCandidate = Math.min(end, bufferOffset + filledBytes) - length;
+            for (; candidate <= lastCandidate; candidate += 8) {
+                int index = (int) (candidate - bufferOffset);
                 if (buffer.getInt(index) == length
                         && RecordFraming.type(buffer, index) == type
-                        && isIntact(index, base + next)) {
-                    at = index;
-                    return next;
+                        && isIntact(index, base + candidate)) {
+                    recordStart = index;
+                    return candidate;
                 }
             }
         }
@@ -163,36 +164,36 @@ final class FileWindow {
     }
 
     /** The durable position in the mark that was found last. */
-    long markedDurable() {
-        return buffer.getLong(at + RecordFraming.HEADER_BYTES);
+    long markDurablePosition() {
+        return buffer.getLong(recordStart + RecordFraming.HEADER_BYTES);
     }
 
     /** Empties the window. Needed when a file is reused. */
     void reset() {
         file = null;
-        buffer = usual;
+        buffer = defaultBuffer;
     }
 
     /** For a window that may now be idle for long. The memory plan has no room for a large record that stays. */
-    void dropLargeRecord() {
+    void releaseLargeBuffer() {
         if (buffer.capacity() > BYTES) {
             reset();
         }
     }
 
-    private boolean covers(LogFile from, long offset) {
-        return sameFile(from) && offset >= start && offset < start + filled;
+    private boolean covers(LogFile source, long offset) {
+        return isSameFile(source) && offset >= bufferOffset && offset < bufferOffset + filledBytes;
     }
 
     @SuppressWarnings("ReferenceEquality") // checks whether the window holds a part of the same open file
-    private boolean sameFile(LogFile from) {
-        return file == from;
+    private boolean isSameFile(LogFile source) {
+        return file == source;
     }
 
     /** The JVM exits at an OutOfMemoryError, so the hint must come first. */
     private void warnIfLarge(int bytes) {
-        if (bytes > unremarkableBytes) {
-            unremarkableBytes = 2L * bytes;
+        if (bytes > warnThresholdBytes) {
+            warnThresholdBytes = 2L * bytes;
             LOG.warn(
                     "the journal has a message of {} MiB, which may not fit into the heap of {} MiB. If the node exits"
                             + " with an OutOfMemoryError, start it with -Xmx{}m in LEVERET_JAVA_OPTS",
@@ -202,22 +203,22 @@ final class FileWindow {
         }
     }
 
-    private boolean load(LogFile from, long offset, int bytes, int ahead) throws IOException {
+    private boolean load(LogFile source, long offset, int bytes, int readAheadBytes) throws IOException {
         buffer.clear();
-        if (!sameFile(from) || offset < start || offset + bytes > start + filled) {
-            int wanted = Math.max(bytes, Math.min(ahead, BYTES));
-            if (wanted > buffer.capacity() || (buffer.capacity() > BYTES && wanted <= BYTES)) {
-                warnIfLarge(wanted);
+        if (!isSameFile(source) || offset < bufferOffset || offset + bytes > bufferOffset + filledBytes) {
+            int readBytes = Math.max(bytes, Math.min(readAheadBytes, BYTES));
+            if (readBytes > buffer.capacity() || (buffer.capacity() > BYTES && readBytes <= BYTES)) {
+                warnIfLarge(readBytes);
                 reset(); // so that two large buffers are never alive together
-                buffer = wanted > BYTES ? ByteBuffer.allocate(wanted) : usual.clear();
+                buffer = readBytes > BYTES ? ByteBuffer.allocate(readBytes) : defaultBuffer.clear();
             }
             file = null;
-            filled = from.read(buffer.limit(wanted), offset);
+            filledBytes = source.read(buffer.limit(readBytes), offset);
             buffer.clear();
-            start = offset;
-            file = from;
+            bufferOffset = offset;
+            file = source;
         }
-        at = (int) (offset - start);
-        return offset + bytes <= start + filled;
+        recordStart = (int) (offset - bufferOffset);
+        return offset + bytes <= bufferOffset + filledBytes;
     }
 }

@@ -10,7 +10,7 @@ final class GroupCounters {
     private volatile long bytes;
     private volatile long writeNanos;
     private volatile long fsyncs;
-    private volatile long nanos;
+    private volatile long fsyncNanos;
 
     GroupCounters(NodeClock clock) {
         this.clock = clock;
@@ -20,14 +20,14 @@ final class GroupCounters {
         return clock.nanoTime();
     }
 
-    void group(long groupBytes, long took) {
-        writeNanos = writeNanos + took;
+    void recordGroup(long groupBytes, long elapsedNanos) {
+        writeNanos = writeNanos + elapsedNanos;
         bytes = bytes + groupBytes;
         groups = groups + 1;
     }
 
-    void fsynced(long took) {
-        nanos = nanos + took;
+    void recordFsync(long elapsedNanos) {
+        fsyncNanos = fsyncNanos + elapsedNanos;
         fsyncs = fsyncs + 1;
     }
 
@@ -47,7 +47,7 @@ final class GroupCounters {
         return fsyncs;
     }
 
-    long nanos() {
-        return nanos;
+    long fsyncNanos() {
+        return fsyncNanos;
     }
 }

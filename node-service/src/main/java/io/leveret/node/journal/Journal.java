@@ -21,16 +21,16 @@ import java.util.function.LongConsumer;
  */
 public interface Journal extends AutoCloseable {
     /** No position. It stands for a message that is on no disk, or whose record is damaged. */
-    long NOWHERE = 0;
+    long NO_POSITION = 0;
 
     /** Owners use the record types 1 to this. */
-    int TYPE_MAX = 127;
+    int MAX_TYPE = 127;
 
     /** The maximum number of payload bytes that can be repeated in the index. */
-    int META_BYTES_MAX = 255;
+    int MAX_META_BYTES = 255;
 
     /** The maximum size of a payload in bytes. */
-    int PAYLOAD_BYTES_MAX = 512 << 20;
+    int MAX_PAYLOAD_BYTES = 512 << 20;
 
     /**
      * Passes everything that is stored to the visitor, in the calling thread, and opens the journal for appends. The
@@ -43,11 +43,11 @@ public interface Journal extends AutoCloseable {
      * Sets the owner that answers when storage is released. Called once, before the first append. The owner is set here
      * because it needs the journal itself.
      */
-    void setReleaseOwner(ReclaimHandler owner);
+    void setReclaimHandler(ReclaimHandler handler);
 
     /**
      * Copies a record into the current group and returns its position. The record becomes durable soon after
-     * {@link #commit}, or within {@link JournalSettings#lazyNanos()} without it. An append never fails for lack of
+     * {@link #commit}, or within {@link JournalSettings#maxSyncDelayNanos()} without it. An append never fails for lack of
      * space; the caller checks {@link #isCongested}.
      *
      * @param metaBytes number of bytes at the beginning of the payload that are repeated in the index, so that recovery
@@ -82,23 +82,23 @@ public interface Journal extends AutoCloseable {
     /**
      * Adds a listener that runs on a thread of the journal when {@link #isCongested} turns false. It must not block.
      */
-    void addRelievedListener(Runnable listener);
+    void addCongestionClearedListener(Runnable listener);
 
     /**
      * Reads records, including those that are not written yet. The callback runs on the journal's reading thread: once
-     * per position in the given order, then {@link ReadCallback#finished}. Ascending positions need the fewest reads of
+     * per position in the given order, then {@link ReadCallback#onFinished}. Ascending positions need the fewest reads of
      * the disk.
      */
     void read(long stream, long[] positions, ReadCallback callback);
 
     /**
      * Shows one stream to the visitor as {@link #recover} does, for an owner that has lost its state. Until the stage
-     * completes, the owner appends nothing to this stream, does not answer {@link ReclaimHandler#release}, and answers
-     * {@link ReclaimHandler#moved} at once: it gets the new positions anyway.
+     * completes, the owner appends nothing to this stream, does not answer {@link ReclaimHandler#onReclaimRequest}, and answers
+     * {@link ReclaimHandler#onRecordsMoved} at once: it gets the new positions anyway.
      *
      * @return fails when the visitor fails or the disk cannot be read
      */
-    CompletionStage<Void> readBack(long stream, RecoveryVisitor visitor);
+    CompletionStage<Void> replayStream(long stream, RecoveryVisitor visitor);
 
     /**
      * Reports that a record is no longer live. Call it after the record that settles the message was appended. Only

@@ -20,18 +20,18 @@ import org.slf4j.LoggerFactory;
  */
 final class JournalCompaction implements ReclaimJob.Context {
     private static final Logger LOG = LoggerFactory.getLogger(JournalCompaction.class);
-    private static final int SPARES_MAX = 2;
-    private static final int ZEROS_BYTES = 1 << 20;
+    private static final int MAX_SPARES = 2;
+    private static final int FILL_STEP_BYTES = 1 << 20;
     private static final byte[] ZEROS = new byte[64 << 10];
     /** The log may grow to this multiple of its limit before publishers are blocked. */
-    private static final int OVERFULL = 4;
+    private static final int OVERFULL_FACTOR = 4;
 
-    private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long SYNC_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** The parts of the journal that the background uses. */
     interface Callbacks {
-        void ringBackground();
+        void wakeUpBackground();
 
         /** Requests an fsync of the log. */
         void commit();
@@ -52,25 +52,25 @@ final class JournalCompaction implements ReclaimJob.Context {
     private final FileWindow window = new FileWindow();
     private final Map<Long, Long> drops = new HashMap<>();
     /** Streams that their owners read back. Bound: one for each owner. */
-    private final ConcurrentLinkedQueue<StreamReplayTask> readBacks = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<StreamReplayTask> pendingReplays = new ConcurrentLinkedQueue<>();
 
-    private volatile @Nullable ReclaimHandler owner;
+    private volatile @Nullable ReclaimHandler reclaimHandler;
     private @Nullable ReclaimJob job;
-    private long jobSince;
+    private long lastProgressNanos;
     private boolean isBatchClosed;
-    private boolean isSegmentsTurn;
+    private boolean preferSegment;
     private volatile boolean isFenced;
-    private long damagedThrough;
+    private long lastCorruptSequence;
     /** Log files below this sequence are not used again. */
-    private long reusableFrom;
+    private long minReusableSequence;
 
     private @Nullable LogFile spare;
     /** The newest log file at the time the last spare file was created. The spare file is named after it. */
-    private long spareMadeAt = -1;
+    private long spareSequence = -1;
 
-    private long spareFilled;
+    private long spareFilledBytes;
     private volatile long copiedBytes;
-    private volatile long releasedFiles;
+    private volatile long reclaimedFiles;
     private volatile boolean isOverfull;
 
     JournalCompaction(
@@ -95,32 +95,32 @@ final class JournalCompaction implements ReclaimJob.Context {
         RecoveryStreams streams = new RecoveryStreams(visitor);
         try {
             // Recovery deletes files that others have replaced. After a kill the names of those may not be durable.
-            storage.syncFolder();
+            storage.syncDirectory();
         } catch (FsyncFailedException e) {
             throw new IOException(e);
         }
         manifest.read();
         LogRecovery recovery = new LogRecovery(storage, streams);
-        recovery.find(manifest.released());
+        recovery.findFiles(manifest.reclaimedThrough());
         if (recovery.isBeginningMissing()) {
-            manifest.lacksEnd();
+            manifest.markTailLost();
         }
-        manifest.show(streams);
+        manifest.replay(streams);
         segments.recover(manifest, streams, window);
         recovery.read();
         drops.putAll(streams.drops());
         segments.drop(drops.keySet());
-        manifest.outdated(streams.withoutCheckpoint());
-        damagedThrough = recovery.damagedThrough();
-        reusableFrom = settings.isInherited() ? recovery.nextSequence() : 0;
-        keepSpares(recovery.unused());
-        log.start(recovery.found(), recovery.nextSequence(), recovery.end());
-        return streams.report(recovery.cutBytes());
+        manifest.addLostCheckpoints(streams.streamsWithLostCheckpoint());
+        lastCorruptSequence = recovery.lastCorruptSequence();
+        minReusableSequence = settings.isInherited() ? recovery.nextSequence() : 0;
+        recycleUnusedFiles(recovery.unusedFiles());
+        log.start(recovery.recoveredFiles(), recovery.nextSequence(), recovery.end());
+        return streams.report(recovery.truncatedBytes());
     }
 
-    private void keepSpares(List<LogFile> unused) throws IOException {
+    private void recycleUnusedFiles(List<LogFile> unused) throws IOException {
         for (LogFile file : unused) {
-            if (!settings.isInherited() && log.spares().size() < SPARES_MAX && file.size() >= settings.logFileBytes()) {
+            if (!settings.isInherited() && log.spares().size() < MAX_SPARES && file.size() >= settings.logFileBytes()) {
                 log.spares().add(file);
             } else {
                 file.delete();
@@ -128,86 +128,86 @@ final class JournalCompaction implements ReclaimJob.Context {
         }
     }
 
-    void setOwner(ReclaimHandler releaseOwner) {
-        owner = releaseOwner;
+    void setReclaimHandler(ReclaimHandler handler) {
+        reclaimHandler = handler;
     }
 
     /**
-     * Runs one step. Returns how long to wait before the next one, in nanoseconds; {@link #ring} ends the wait. After
+     * Runs one step. Returns how long to wait before the next one, in nanoseconds; {@link #wakeUp} ends the wait. After
      * an exception the step is repeated.
      */
     long step() throws IOException, FsyncFailedException {
-        window.dropLargeRecord();
-        takeDrops();
-        isOverfull = log.completeFiles() > OVERFULL * settings.logFilesMax();
-        ReclaimJob running = job;
-        StreamReplayTask asked = running == null || running.isBeforeCommit() ? readBacks.peek() : null;
-        if (asked != null) {
-            return readBack(asked);
+        window.releaseLargeBuffer();
+        applyDrops();
+        isOverfull = log.completeFileCount() > OVERFULL_FACTOR * settings.maxLogFiles();
+        ReclaimJob currentJob = job;
+        StreamReplayTask replay = currentJob == null || currentJob.isBeforeCommit() ? pendingReplays.peek() : null;
+        if (replay != null) {
+            return replayStream(replay);
         }
-        if (running == null) {
-            running = choose();
-            job = running;
-            jobSince = clock.nanoTime();
+        if (currentJob == null) {
+            currentJob = selectNextJob();
+            job = currentJob;
+            lastProgressNanos = clock.nanoTime();
         }
-        if (running == null) {
+        if (currentJob == null) {
             return prepareSpare();
         }
-        switch (running.phase()) {
+        switch (currentJob.phase()) {
             case ASKING:
-                return ask(running);
+                return copyLiveRecords(currentJob);
             case SYNCING:
-                return sync(running);
+                return sync(currentJob);
             case MOVING:
-                return move(running);
+                return notifyOwners(currentJob);
             case FENCE:
-                return isFenced ? finish(running) : LOOK_AGAIN_NANOS;
+                return isFenced ? finish(currentJob) : POLL_INTERVAL_NANOS;
             default:
                 throw new IllegalStateException("a finished job");
         }
     }
 
-    private long readBack(StreamReplayTask asked) {
-        if (log.durable() < asked.end()) {
+    private long replayStream(StreamReplayTask replay) {
+        if (log.durable() < replay.end()) {
             callbacks.commit();
             return SYNC_WAIT_NANOS;
         }
-        readBacks.remove();
-        asked.run(manifest, segments, log.files().values(), window);
+        pendingReplays.remove();
+        replay.run(manifest, segments, log.files().values(), window);
         return 0;
     }
 
-    private void takeDrops() {
+    private void applyDrops() {
         for (WriteAheadLog.Drop drop = log.drops().poll();
                 drop != null;
                 drop = log.drops().poll()) {
             drops.put(drop.stream(), drop.position());
             segments.drop(Set.of(drop.stream()));
             if (job != null) {
-                job.dropped(drop.stream());
+                job.onStreamDropped(drop.stream());
             }
         }
     }
 
-    private @Nullable ReclaimJob choose() {
-        ReclaimHandler asked = owner;
-        if (asked == null) {
+    private @Nullable ReclaimJob selectNextJob() {
+        ReclaimHandler handler = reclaimHandler;
+        if (handler == null) {
             return null;
         }
-        if (!manifest.outdated().isEmpty()) {
+        if (!manifest.lostCheckpoints().isEmpty()) {
             LogFile anyFile = log.files().firstEntry().getValue().file;
-            return ReclaimJob.ofCheckpoints(anyFile, asked, this, segments, manifest, window);
+            return ReclaimJob.ofCheckpoints(anyFile, handler, this, segments, manifest, window);
         }
         // Logs and segments alternate. Otherwise a log that is always above its limit would keep sparse segments for
         // ever.
         Segment sparse = segments.sparsest();
-        if (sparse != null && (isSegmentsTurn || !isLogDue())) {
-            isSegmentsTurn = false;
-            return ReclaimJob.of(sparse, asked, this, segments, manifest, window);
+        if (sparse != null && (preferSegment || !isLogDue())) {
+            preferSegment = false;
+            return ReclaimJob.of(sparse, handler, this, segments, manifest, window);
         }
-        isSegmentsTurn = true;
+        preferSegment = true;
         return isLogDue()
-                ? ReclaimJob.of(log.files().firstEntry().getValue(), asked, this, segments, manifest, window)
+                ? ReclaimJob.of(log.files().firstEntry().getValue(), handler, this, segments, manifest, window)
                 : null;
     }
 
@@ -215,78 +215,78 @@ final class JournalCompaction implements ReclaimJob.Context {
         Map.Entry<Long, WalFile> oldest = log.files().firstEntry();
         return oldest != null
                 && oldest.getValue().isComplete
-                && (log.completeFiles() > settings.logFilesMax() || oldest.getKey() <= damagedThrough);
+                && (log.completeFileCount() > settings.maxLogFiles() || oldest.getKey() <= lastCorruptSequence);
     }
 
-    private long ask(ReclaimJob running) throws IOException, FsyncFailedException {
-        long before = running.copiedBytes();
-        long bytes = running.ask();
-        copiedBytes = copiedBytes + running.copiedBytes() - before;
+    private long copyLiveRecords(ReclaimJob currentJob) throws IOException, FsyncFailedException {
+        long copiedBefore = currentJob.copiedBytes();
+        long bytes = currentJob.queryAndCopy();
+        copiedBytes = copiedBytes + currentJob.copiedBytes() - copiedBefore;
         if (bytes < 0) {
-            return waitForOwners(running);
+            return waitForOwners(currentJob);
         }
-        jobSince = clock.nanoTime();
-        boolean isHurried = log.completeFiles() > settings.logFilesMax() * 3 / 2 + 1;
-        return isHurried ? 0 : bytes * TimeUnit.SECONDS.toNanos(1) / settings.copyBytesPerSecond();
+        lastProgressNanos = clock.nanoTime();
+        boolean isUrgent = log.completeFileCount() > settings.maxLogFiles() * 3 / 2 + 1;
+        return isUrgent ? 0 : bytes * TimeUnit.SECONDS.toNanos(1) / settings.copyBytesPerSecond();
     }
 
-    private long waitForOwners(ReclaimJob running) {
-        long waited = clock.nanoTime() - jobSince;
-        if (waited > 2 * LOOK_AGAIN_NANOS) {
+    private long waitForOwners(ReclaimJob currentJob) {
+        long waitedNanos = clock.nanoTime() - lastProgressNanos;
+        if (waitedNanos > 2 * POLL_INTERVAL_NANOS) {
             LOG.warn(
                     "journal compaction has waited {} s for queues to release an old log file (phase {})",
-                    waited / 1_000_000_000,
-                    running.phase());
+                    waitedNanos / 1_000_000_000,
+                    currentJob.phase());
         }
-        return LOOK_AGAIN_NANOS;
+        return POLL_INTERVAL_NANOS;
     }
 
-    private long sync(ReclaimJob running) throws IOException, FsyncFailedException {
-        if (!running.isLogDurable()) {
+    private long sync(ReclaimJob currentJob) throws IOException, FsyncFailedException {
+        if (!currentJob.isLogDurable()) {
             callbacks.commit();
             return SYNC_WAIT_NANOS;
         }
         if (!isBatchClosed) {
-            running.addDrops();
-            for (Segment each : segments.force()) {
-                manifest.addSegment(each.extent());
+            currentJob.addDrops();
+            for (Segment segment : segments.force()) {
+                manifest.addSegment(segment.extent());
             }
-            Segment sparse = running.segment;
+            Segment sparse = currentJob.segment;
             if (sparse != null) {
-                manifest.addSegmentGone(sparse.number);
+                manifest.addSegmentRemoval(sparse.number);
             }
             isBatchClosed = true;
         }
-        WalFile file = running.walFile;
-        manifest.commit(file == null ? manifest.released() : file.sequence);
+        WalFile file = currentJob.walFile;
+        manifest.commit(file == null ? manifest.reclaimedThrough() : file.sequence);
         isBatchClosed = false;
-        running.committed();
-        jobSince = clock.nanoTime();
+        currentJob.onCommitted();
+        lastProgressNanos = clock.nanoTime();
         return 0;
     }
 
-    private long move(ReclaimJob running) {
-        if (!running.move()) {
-            return waitForOwners(running);
+    private long notifyOwners(ReclaimJob currentJob) {
+        if (!currentJob.notifyOwners()) {
+            return waitForOwners(currentJob);
         }
         isFenced = false;
-        running.enter(ReclaimJob.Phase.FENCE);
+        currentJob.transitionTo(ReclaimJob.Phase.FENCE);
         callbacks.fence(() -> {
             isFenced = true;
-            callbacks.ringBackground();
+            callbacks.wakeUpBackground();
         });
-        return isFenced ? 0 : LOOK_AGAIN_NANOS;
+        return isFenced ? 0 : POLL_INTERVAL_NANOS;
     }
 
-    private long finish(ReclaimJob running) throws IOException, FsyncFailedException {
-        WalFile file = running.walFile;
+    private long finish(ReclaimJob currentJob) throws IOException, FsyncFailedException {
+        WalFile file = currentJob.walFile;
         if (file != null) {
             log.files().remove(file.sequence);
-            drops.values().removeIf(position -> Positions.file(position) <= file.sequence);
-            if (file.isDamaged) {
-                CorruptFiles.keep(storage, file.file);
-            } else if (file.sequence >= reusableFrom
-                    && log.spares().size() < SPARES_MAX
+            drops.values().removeIf(position -> Positions.fileNumber(position) <= file.sequence);
+            if (file.isCorrupt) {
+                CorruptFiles.quarantine(storage, file.file);
+            } else if (file.sequence >= minReusableSequence
+                    && log.spares().size() < MAX_SPARES
                     && file.file.size() >= settings.logFileBytes()
                     && file.file.size() <= settings.logFileBytes() * 2L) {
                 file.file.renameTo(WalFile.spareName(file.sequence));
@@ -295,11 +295,11 @@ final class JournalCompaction implements ReclaimJob.Context {
                 file.file.delete();
             }
         }
-        Segment sparse = running.segment;
+        Segment sparse = currentJob.segment;
         if (sparse != null) {
             segments.delete(sparse);
         }
-        releasedFiles = releasedFiles + 1;
+        reclaimedFiles = reclaimedFiles + 1;
         window.reset();
         job = null;
         manifest.compactIfDue();
@@ -311,24 +311,24 @@ final class JournalCompaction implements ReclaimJob.Context {
         LogFile file = spare;
         long newest = log.files().lastKey();
         // The writing thread may be about to rename the spare file of this name, so the file must not be opened again.
-        if (!log.spares().isEmpty() || (file == null && newest == spareMadeAt)) {
-            return LOOK_AGAIN_NANOS;
+        if (!log.spares().isEmpty() || (file == null && newest == spareSequence)) {
+            return POLL_INTERVAL_NANOS;
         }
         if (file == null) {
             file = storage.open(WalFile.freshName(newest));
             spare = file;
-            spareMadeAt = newest;
-            spareFilled = 0;
+            spareSequence = newest;
+            spareFilledBytes = 0;
         }
-        int bytes = (int) Math.min(ZEROS_BYTES, settings.logFileBytes() - spareFilled);
+        int bytes = (int) Math.min(FILL_STEP_BYTES, settings.logFileBytes() - spareFilledBytes);
         if (bytes > 0) {
             fill(file, bytes);
-            spareFilled += bytes;
+            spareFilledBytes += bytes;
             return bytes * TimeUnit.SECONDS.toNanos(1) / settings.copyBytesPerSecond();
         }
         spare = null;
         log.spares().add(file);
-        return LOOK_AGAIN_NANOS;
+        return POLL_INTERVAL_NANOS;
     }
 
     /**
@@ -336,8 +336,8 @@ final class JournalCompaction implements ReclaimJob.Context {
      * because Linux keeps the pages of a write together, and goes through all of them with each later fsync.
      */
     private void fill(LogFile file, int bytes) throws IOException, FsyncFailedException {
-        for (int at = 0; at < bytes; at += ZEROS.length) {
-            file.write(ByteBuffer.wrap(ZEROS, 0, Math.min(ZEROS.length, bytes - at)), spareFilled + at);
+        for (int offset = 0; offset < bytes; offset += ZEROS.length) {
+            file.write(ByteBuffer.wrap(ZEROS, 0, Math.min(ZEROS.length, bytes - offset)), spareFilledBytes + offset);
         }
         try {
             file.force();
@@ -348,11 +348,11 @@ final class JournalCompaction implements ReclaimJob.Context {
 
     // ---- for any thread
 
-    CompletionStage<Void> readBack(long stream, RecoveryVisitor visitor) {
-        StreamReplayTask asked = new StreamReplayTask(stream, buffer.end(), visitor);
-        readBacks.add(asked);
-        callbacks.ringBackground();
-        return asked.done();
+    CompletionStage<Void> replayStream(long stream, RecoveryVisitor visitor) {
+        StreamReplayTask replay = new StreamReplayTask(stream, buffer.end(), visitor);
+        pendingReplays.add(replay);
+        callbacks.wakeUpBackground();
+        return replay.completion();
     }
 
     @Nullable
@@ -360,7 +360,7 @@ final class JournalCompaction implements ReclaimJob.Context {
         if (Positions.isInSegment(position)) {
             return segments.find(position);
         }
-        WalFile file = log.files().get(Positions.file(position));
+        WalFile file = log.files().get(Positions.fileNumber(position));
         return file == null ? null : file.file;
     }
 
@@ -376,8 +376,8 @@ final class JournalCompaction implements ReclaimJob.Context {
         return copiedBytes;
     }
 
-    long releasedFiles() {
-        return releasedFiles;
+    long reclaimedFiles() {
+        return reclaimedFiles;
     }
 
     /** Whether the log is so far above its limit that publishers must be blocked. */
@@ -403,8 +403,8 @@ final class JournalCompaction implements ReclaimJob.Context {
     }
 
     @Override
-    public void ring() {
-        callbacks.ringBackground();
+    public void wakeUp() {
+        callbacks.wakeUpBackground();
     }
 
     @Override

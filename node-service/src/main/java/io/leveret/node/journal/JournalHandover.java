@@ -27,18 +27,18 @@ public final class JournalHandover {
      * @throws IOException also when the earlier owner has removed a file in the meantime; then begin again
      */
     public static void link(Path from, Path to) throws IOException {
-        for (Path each : files(from)) {
-            String name = each.getFileName().toString();
+        for (Path path : files(from)) {
+            String name = path.getFileName().toString();
             if (Manifest.isManifest(name)) {
-                copy(each, to.resolve(name));
-            } else if (!WalFile.isSpare(name) && !Manifest.isUnfinished(name)) {
-                linkOrCopy(each, to.resolve(name));
+                copy(path, to.resolve(name));
+            } else if (!WalFile.isSpare(name) && !Manifest.isTemporary(name)) {
+                linkOrCopy(path, to.resolve(name));
             }
         }
     }
 
-    private static List<Path> files(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> files(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.sorted().toList();
         }
     }

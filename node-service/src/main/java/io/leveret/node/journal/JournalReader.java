@@ -30,17 +30,17 @@ final class JournalReader {
             @Nullable Runnable fence) {}
 
     private final AppendBuffer buffer;
-    private final FileLocator files;
+    private final FileLocator fileLocator;
     private final FileWindow window = new FileWindow();
     private final ConcurrentLinkedQueue<Job> jobs = new ConcurrentLinkedQueue<>();
-    private final LongAdder records = new LongAdder();
-    private final LongAdder nanos = new LongAdder();
+    private final LongAdder recordsRead = new LongAdder();
+    private final LongAdder readNanos = new LongAdder();
     private final NodeClock clock;
 
-    JournalReader(AppendBuffer buffer, FileLocator files, NodeClock clock) {
+    JournalReader(AppendBuffer buffer, FileLocator fileLocator, NodeClock clock) {
         this.clock = clock;
         this.buffer = buffer;
-        this.files = files;
+        this.fileLocator = fileLocator;
     }
 
     void read(long stream, long[] positions, ReadCallback callback) {
@@ -62,12 +62,12 @@ final class JournalReader {
         if (callback != null) {
             long start = clock.nanoTime();
             for (int i = 0; i < job.positions.length; i++) {
-                answer(job, i, callback);
+                readRecord(job, i, callback);
             }
-            window.dropLargeRecord();
-            nanos.add(clock.nanoTime() - start);
-            records.add(job.positions.length);
-            callback.finished();
+            window.releaseLargeBuffer();
+            readNanos.add(clock.nanoTime() - start);
+            recordsRead.add(job.positions.length);
+            callback.onFinished();
         }
         if (job.fence != null) {
             window.reset();
@@ -76,43 +76,43 @@ final class JournalReader {
         return true;
     }
 
-    private void answer(Job job, int index, ReadCallback callback) {
+    private void readRecord(Job job, int index, ReadCallback callback) {
         long position = job.positions[index];
-        ByteBuffer unwritten = buffer.unwritten(position);
-        if (unwritten != null) {
-            give(job.stream, index, unwritten, callback);
+        ByteBuffer buffered = buffer.copyIfBuffered(position);
+        if (buffered != null) {
+            deliverBuffered(job.stream, index, buffered, callback);
             return;
         }
-        LogFile file = files.find(position);
+        LogFile file = fileLocator.find(position);
         if (file == null) {
-            callback.damaged(index, "no file holds position " + position);
+            callback.onCorrupt(index, "no file holds position " + position);
             return;
         }
         try {
-            ByteBuffer payload = window.record(file, position, ahead(job.positions, index));
+            ByteBuffer payload = window.readRecord(file, position, readAheadBytes(job.positions, index));
             if (payload == null) {
-                callback.damaged(index, "the record at position " + position + " is corrupt");
-            } else if (window.stream() != job.stream || window.type() > Journal.TYPE_MAX) {
-                callback.damaged(index, "position " + position + " belongs to another stream");
+                callback.onCorrupt(index, "the record at position " + position + " is corrupt");
+            } else if (window.stream() != job.stream || window.type() > Journal.MAX_TYPE) {
+                callback.onCorrupt(index, "position " + position + " belongs to another stream");
             } else {
-                callback.record(index, window.type(), payload);
+                callback.onRecord(index, window.type(), payload);
             }
         } catch (IOException e) {
             LOG.warn("cannot read journal position {}", position, e);
-            callback.damaged(index, "cannot read position " + position + ": " + e.getMessage());
+            callback.onCorrupt(index, "cannot read position " + position + ": " + e.getMessage());
         }
     }
 
-    private static void give(long stream, int index, ByteBuffer record, ReadCallback callback) {
-        if (RecordFraming.stream(record, 0) == stream && RecordFraming.type(record, 0) <= Journal.TYPE_MAX) {
-            callback.record(index, RecordFraming.type(record, 0), RecordFraming.payload(record, 0));
+    private static void deliverBuffered(long stream, int index, ByteBuffer record, ReadCallback callback) {
+        if (RecordFraming.stream(record, 0) == stream && RecordFraming.type(record, 0) <= Journal.MAX_TYPE) {
+            callback.onRecord(index, RecordFraming.type(record, 0), RecordFraming.payload(record, 0));
         } else {
-            callback.damaged(index, "the position belongs to another stream");
+            callback.onCorrupt(index, "the position belongs to another stream");
         }
     }
 
     /** The number of bytes that one read should cover, so that it includes the following positions. */
-    private static int ahead(long[] positions, int index) {
+    private static int readAheadBytes(long[] positions, int index) {
         long from = positions[index];
         int last = index;
         while (last + 1 < positions.length
@@ -120,15 +120,15 @@ final class JournalReader {
                 && positions[last + 1] - from < FileWindow.BYTES) {
             last++;
         }
-        long perRecord = last == index ? 0 : (positions[last] - from) / (last - index);
-        return (int) Math.min(FileWindow.BYTES, positions[last] - from + perRecord);
+        long bytesPerRecord = last == index ? 0 : (positions[last] - from) / (last - index);
+        return (int) Math.min(FileWindow.BYTES, positions[last] - from + bytesPerRecord);
     }
 
-    long nanos() {
-        return nanos.sum();
+    long readNanos() {
+        return readNanos.sum();
     }
 
-    long records() {
-        return records.sum();
+    long recordsRead() {
+        return recordsRead.sum();
     }
 }

@@ -7,35 +7,35 @@ import java.util.concurrent.TimeUnit;
  * Sizes and limits of a journal.
  *
  * @param logFileBytes size of a write-ahead log file, which is preallocated and reused
- * @param logFilesMax full log files above this number are released; this limits the log and the time of a recovery
+ * @param maxLogFiles full log files above this number are released; this limits the log and the time of a recovery
  * @param segmentBytes a segment is closed when it reaches this size
- * @param bufferBytesMax the journal is congested when more bytes than this wait to be written
- * @param groupBytesMax maximum number of bytes written before the next fsync
+ * @param maxBufferBytes the journal is congested when more bytes than this wait to be written
+ * @param maxGroupBytes maximum number of bytes written before the next fsync
  * @param copyBytesPerSecond maximum rate of copying by the background; it does not apply when the log is far above its
  *     limit
- * @param lazyNanos maximum time that an append waits for its fsync without a commit
+ * @param maxSyncDelayNanos maximum time that an append waits for its fsync without a commit
  * @param isInherited another process may still write to the log files and segments that exist at the start, so the
  *     journal only reads and deletes them
  */
 public record JournalSettings(
         int logFileBytes,
-        int logFilesMax,
+        int maxLogFiles,
         int segmentBytes,
-        int bufferBytesMax,
-        int groupBytesMax,
+        int maxBufferBytes,
+        int maxGroupBytes,
         long copyBytesPerSecond,
-        long lazyNanos,
+        long maxSyncDelayNanos,
         boolean isInherited) {
     private static final int MIB = 1 << 20;
-    private static final int LOG_FILES_MAX = 8;
+    private static final int MAX_LOG_FILES = 8;
     /** The log may take an eighth of the disk. */
-    private static final int DISK_PART = 8;
+    private static final int DISK_DIVISOR = 8;
 
     public JournalSettings {
-        if (logFileBytes < 4096 || logFileBytes > Positions.OFFSET_MAX / 2 || segmentBytes > Positions.OFFSET_MAX / 2) {
+        if (logFileBytes < 4096 || logFileBytes > Positions.MAX_OFFSET / 2 || segmentBytes > Positions.MAX_OFFSET / 2) {
             throw new IllegalArgumentException("file sizes are 4 KiB to 512 MiB");
         }
-        if (logFilesMax < 1 || bufferBytesMax < 1 || groupBytesMax < 1 || copyBytesPerSecond < 1) {
+        if (maxLogFiles < 1 || maxBufferBytes < 1 || maxGroupBytes < 1 || copyBytesPerSecond < 1) {
             throw new IllegalArgumentException("bounds are positive");
         }
     }
@@ -43,20 +43,20 @@ public record JournalSettings(
     /** Settings of a journal that has its files for itself. */
     public JournalSettings(
             int logFileBytes,
-            int logFilesMax,
+            int maxLogFiles,
             int segmentBytes,
-            int bufferBytesMax,
-            int groupBytesMax,
+            int maxBufferBytes,
+            int maxGroupBytes,
             long copyBytesPerSecond,
-            long lazyNanos) {
+            long maxSyncDelayNanos) {
         this(
                 logFileBytes,
-                logFilesMax,
+                maxLogFiles,
                 segmentBytes,
-                bufferBytesMax,
-                groupBytesMax,
+                maxBufferBytes,
+                maxGroupBytes,
                 copyBytesPerSecond,
-                lazyNanos,
+                maxSyncDelayNanos,
                 false);
     }
 
@@ -64,12 +64,12 @@ public record JournalSettings(
     public JournalSettings inherited() {
         return new JournalSettings(
                 logFileBytes,
-                logFilesMax,
+                maxLogFiles,
                 segmentBytes,
-                bufferBytesMax,
-                groupBytesMax,
+                maxBufferBytes,
+                maxGroupBytes,
                 copyBytesPerSecond,
-                lazyNanos,
+                maxSyncDelayNanos,
                 true);
     }
 
@@ -80,11 +80,17 @@ public record JournalSettings(
      * @param diskBytes the size of the disk
      * @param heapBytes the size of the heap, where large records wait to be written */
     public static JournalSettings standard(long diskBytes, long heapBytes) {
-        int buffer = (int) HeapBudget.JOURNAL.of(heapBytes);
-        int logFile = 64 * MIB;
-        long files = Math.max(1, Math.min(LOG_FILES_MAX, diskBytes / DISK_PART / logFile));
+        int bufferBytes = (int) HeapBudget.JOURNAL.bytesFor(heapBytes);
+        int fileBytes = 64 * MIB;
+        long fileCount = Math.max(1, Math.min(MAX_LOG_FILES, diskBytes / DISK_DIVISOR / fileBytes));
         return new JournalSettings(
-                logFile, (int) files, 64 * MIB, buffer, 4 * MIB, 64L * MIB, TimeUnit.MILLISECONDS.toNanos(100));
+                fileBytes,
+                (int) fileCount,
+                64 * MIB,
+                bufferBytes,
+                4 * MIB,
+                64L * MIB,
+                TimeUnit.MILLISECONDS.toNanos(100));
     }
 
     /** The defaults with a large disk and heap. */

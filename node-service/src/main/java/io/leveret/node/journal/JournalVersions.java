@@ -12,21 +12,22 @@ public final class JournalVersions {
     private JournalVersions() {}
 
     /** @throws UnknownFormatException when a file has another version than the current one */
-    public static void check(Path folder) throws IOException {
-        for (Map.Entry<String, Integer> each : read(folder).entrySet()) {
-            if (each.getValue() != LogFileHeader.VERSION) {
-                throw new UnknownFormatException(folder.resolve(each.getKey()), "journal version " + each.getValue());
+    public static void check(Path directory) throws IOException {
+        for (Map.Entry<String, Integer> entry : read(directory).entrySet()) {
+            if (entry.getValue() != LogFileHeader.VERSION) {
+                throw new UnknownFormatException(
+                        directory.resolve(entry.getKey()), "journal version " + entry.getValue());
             }
         }
     }
 
     /** The version of each file that counts and has an intact header, by name. */
-    static Map<String, Integer> read(Path folder) throws IOException {
+    static Map<String, Integer> read(Path directory) throws IOException {
         Map<String, Integer> versions = new TreeMap<>();
-        if (!FileTree.isFolder(folder)) {
+        if (!FileTree.isDirectory(directory)) {
             return versions;
         }
-        try (FileStorage files = new DiskStorage(folder, 1)) {
+        try (FileStorage files = new DiskStorage(directory, 1)) {
             for (String name : files.list()) {
                 long magic = magic(name);
                 Integer version = magic == 0 ? null : LogFileHeader.version(files.open(name), magic);

@@ -30,8 +30,8 @@ final class LeasedStorage implements FileStorage {
     }
 
     @Override
-    public void syncFolder() throws FsyncFailedException {
-        storage.syncFolder();
+    public void syncDirectory() throws FsyncFailedException {
+        storage.syncDirectory();
         try {
             lease.checkDurable();
         } catch (IOException e) {

@@ -45,7 +45,7 @@ record LogFileHeader(long magic, long number, long previousEnd, long durable) {
 
     /** The same for a file of this version. */
     static @Nullable LogFileHeader read(LogFile file, long magic, int version) throws IOException {
-        ByteBuffer bytes = intact(file, magic);
+        ByteBuffer bytes = readIfIntact(file, magic);
         if (bytes == null) {
             return null;
         }
@@ -57,17 +57,17 @@ record LogFileHeader(long magic, long number, long previousEnd, long durable) {
 
     /** The format version of a file, or null when it has no intact header. */
     static @Nullable Integer version(LogFile file, long magic) throws IOException {
-        ByteBuffer bytes = intact(file, magic);
+        ByteBuffer bytes = readIfIntact(file, magic);
         return bytes == null ? null : bytes.getInt(VERSION_OFFSET);
     }
 
-    private static @Nullable ByteBuffer intact(LogFile file, long magic) throws IOException {
+    private static @Nullable ByteBuffer readIfIntact(LogFile file, long magic) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         if (file.read(bytes, 0) < BYTES || bytes.getLong(0) != magic) {
             return null;
         }
-        int stored = bytes.getInt(CRC_OFFSET);
-        return stored == crc(bytes.putInt(CRC_OFFSET, 0)) ? bytes : null;
+        int storedCrc = bytes.getInt(CRC_OFFSET);
+        return storedCrc == crc(bytes.putInt(CRC_OFFSET, 0)) ? bytes : null;
     }
 
     private static int crc(ByteBuffer bytes) {

@@ -29,7 +29,7 @@ final class LogFooter {
 
     /** The number of records by stream; null when there is no intact footer at this position. */
     static @Nullable Map<Long, Integer> read(FileWindow window, LogFile file, long position) throws IOException {
-        ByteBuffer payload = window.record(file, position);
+        ByteBuffer payload = window.readRecord(file, position);
         if (payload == null || window.type() != RecordFraming.FOOTER) {
             return null;
         }

@@ -31,35 +31,35 @@ final class LogRecovery {
         /** The position of offset 0. */
         final long base;
 
-        final int sizeMax;
+        final int maxSize;
         final @Nullable LogFileHeader header;
         int end;
         boolean isEndKnown;
-        boolean isDamaged;
+        boolean isCorrupt;
         /** The end of the last stretch whose records cannot be told by their headers; 0 for none. */
-        int unknownBelow;
+        int unattributedEnd;
 
         ScannedFile(long sequence, LogFile file, @Nullable LogFileHeader header) throws IOException {
             this.sequence = sequence;
             this.file = file;
             this.header = header;
             this.base = Positions.inLog(sequence, 0);
-            this.sizeMax = (int) Math.min(file.size(), Positions.OFFSET_MAX);
-            this.end = sizeMax;
+            this.maxSize = (int) Math.min(file.size(), Positions.MAX_OFFSET);
+            this.end = maxSize;
         }
     }
 
     private final FileStorage storage;
     private final RecoveryStreams streams;
     private final FileWindow window = new FileWindow();
-    private final List<WalFile> found = new ArrayList<>();
-    private final List<LogFile> unused = new ArrayList<>();
-    private long sequenceMax;
+    private final List<WalFile> recoveredFiles = new ArrayList<>();
+    private final List<LogFile> unusedFiles = new ArrayList<>();
+    private long maxSequence;
     private long durable;
     private long end;
-    private long cutBytes;
-    private long damagedThrough;
-    private boolean isCut;
+    private long truncatedBytes;
+    private long lastCorruptSequence;
+    private boolean isTruncated;
     private List<ScannedFile> chain = List.of();
     private boolean isBeginningMissing;
 
@@ -71,26 +71,27 @@ final class LogRecovery {
     /**
      * Finds the files of the log. Before {@link #read()}.
      *
-     * @param released files up to this sequence are no longer needed
+     * @param reclaimedThrough files up to this sequence are no longer needed
      */
-    void find(long released) throws IOException {
-        TreeMap<Long, ScannedFile> parts = new TreeMap<>(Collections.reverseOrder());
+    void findFiles(long reclaimedThrough) throws IOException {
+        TreeMap<Long, ScannedFile> filesBySequence = new TreeMap<>(Collections.reverseOrder());
         for (String name : storage.list()) {
-            long sequence = sequence(name);
-            sequenceMax = Math.max(sequenceMax, sequence);
+            long sequence = parseSequence(name);
+            maxSequence = Math.max(maxSequence, sequence);
             if (sequence == 0) {
                 continue;
             }
             LogFile file = storage.open(name);
-            if (name.equals(WalFile.name(sequence)) && sequence > released) {
-                parts.put(sequence, new ScannedFile(sequence, file, LogFileHeader.read(file, LogFileHeader.LOG)));
+            if (name.equals(WalFile.name(sequence)) && sequence > reclaimedThrough) {
+                filesBySequence.put(
+                        sequence, new ScannedFile(sequence, file, LogFileHeader.read(file, LogFileHeader.LOG)));
             } else {
-                unused.add(file);
+                unusedFiles.add(file);
             }
         }
-        chain = chain(parts, released);
-        findDurable();
-        end = Positions.inLog(released, LogFileHeader.BYTES);
+        chain = buildChain(filesBySequence, reclaimedThrough);
+        findDurablePosition();
+        end = Positions.inLog(reclaimedThrough, LogFileHeader.BYTES);
     }
 
     /** Whether files are missing behind the last released one. Perhaps they were released, and the manifest lost that. */
@@ -100,214 +101,222 @@ final class LogRecovery {
 
     /** Passes the records on. */
     void read() throws IOException {
-        for (ScannedFile part : chain) {
-            if (isCut) {
-                unused.add(part.file);
+        for (ScannedFile scanned : chain) {
+            if (isTruncated) {
+                unusedFiles.add(scanned.file);
             } else {
-                read(part);
+                read(scanned);
             }
         }
     }
 
-    private static long sequence(String name) {
+    private static long parseSequence(String name) {
         int dash = name.indexOf('-');
         boolean isLog = name.startsWith("log-") || name.startsWith("spare-") || name.startsWith("fresh-");
         return isLog ? Long.parseLong(name.substring(dash + 1), 16) : 0;
     }
 
     /** The files that form the log, oldest first. */
-    private List<ScannedFile> chain(Map<Long, ScannedFile> newestFirst, long released) throws IOException {
+    private List<ScannedFile> buildChain(Map<Long, ScannedFile> newestFirst, long reclaimedThrough) throws IOException {
         List<ScannedFile> files = new ArrayList<>();
-        long bound = Long.MAX_VALUE;
+        long chainEnd = Long.MAX_VALUE;
         long expected = 0;
-        for (ScannedFile part : newestFirst.values()) {
-            boolean isBelow = part.sequence <= Positions.file(bound);
-            LogFileHeader header = part.header;
-            boolean isSound = header != null && header.number() == part.sequence;
-            if (!isBelow || (!isSound && !hasRecords(part))) {
-                unused.add(part.file);
+        for (ScannedFile scanned : newestFirst.values()) {
+            boolean isInChain = scanned.sequence <= Positions.fileNumber(chainEnd);
+            LogFileHeader header = scanned.header;
+            boolean isHeaderValid = header != null && header.number() == scanned.sequence;
+            if (!isInChain || (!isHeaderValid && !hasRecords(scanned))) {
+                unusedFiles.add(scanned.file);
                 continue;
             }
-            if (part.sequence < expected) {
-                streams.damageAll("a write-ahead log file before number " + (expected + 1) + " is missing");
-                damagedThrough = Math.max(damagedThrough, files.get(files.size() - 1).sequence);
+            if (scanned.sequence < expected) {
+                streams.reportUnattributedCorruption(
+                        "a write-ahead log file before number " + (expected + 1) + " is missing");
+                lastCorruptSequence = Math.max(lastCorruptSequence, files.get(files.size() - 1).sequence);
             }
-            if (part.sequence == Positions.file(bound)) {
-                part.end = Positions.offset(bound);
-                part.isEndKnown = true;
+            if (scanned.sequence == Positions.fileNumber(chainEnd)) {
+                scanned.end = Positions.offset(chainEnd);
+                scanned.isEndKnown = true;
             }
-            if (header != null && isSound) {
-                bound = header.previousEnd();
-                expected = Positions.file(bound);
+            if (header != null && isHeaderValid) {
+                chainEnd = header.previousEnd();
+                expected = Positions.fileNumber(chainEnd);
             } else {
-                streams.damageAll("the header of " + part.file.name() + " is corrupt");
-                damagedThrough = Math.max(damagedThrough, part.sequence);
-                bound = Positions.inLog(part.sequence - 1, Positions.OFFSET_MAX);
+                streams.reportUnattributedCorruption("the header of " + scanned.file.name() + " is corrupt");
+                lastCorruptSequence = Math.max(lastCorruptSequence, scanned.sequence);
+                chainEnd = Positions.inLog(scanned.sequence - 1, Positions.MAX_OFFSET);
                 expected = 0;
             }
-            files.add(part);
+            files.add(scanned);
         }
-        if (files.isEmpty() && released > 0) {
-            streams.damageAll("the write-ahead log is missing");
-        } else if (expected > released) {
+        if (files.isEmpty() && reclaimedThrough > 0) {
+            streams.reportUnattributedCorruption("the write-ahead log is missing");
+        } else if (expected > reclaimedThrough) {
             isBeginningMissing = true;
-            damagedThrough = Math.max(damagedThrough, files.get(files.size() - 1).sequence);
+            lastCorruptSequence = Math.max(lastCorruptSequence, files.get(files.size() - 1).sequence);
         }
         Collections.reverse(files);
         return files;
     }
 
-    private boolean hasRecords(ScannedFile part) throws IOException {
-        return window.next(part.file, part.base, 0, part.sizeMax) >= 0;
+    private boolean hasRecords(ScannedFile scanned) throws IOException {
+        return window.findNextRecord(scanned.file, scanned.base, 0, scanned.maxSize) >= 0;
     }
 
-    private void findDurable() throws IOException {
+    private void findDurablePosition() throws IOException {
         for (int i = chain.size() - 1; i >= 0 && durable == 0; i--) {
-            ScannedFile part = chain.get(i);
-            long at = 0;
-            while (at >= 0) {
-                at = window.findMark(part.file, part.base, at, Math.min(part.end, part.sizeMax));
-                if (at >= 0) {
-                    durable = Math.max(durable, window.markedDurable());
-                    at += RecordFraming.MARK_BYTES;
+            ScannedFile scanned = chain.get(i);
+            long markOffset = 0;
+            while (markOffset >= 0) {
+                markOffset =
+                        window.findMark(scanned.file, scanned.base, markOffset, Math.min(scanned.end, scanned.maxSize));
+                if (markOffset >= 0) {
+                    durable = Math.max(durable, window.markDurablePosition());
+                    markOffset += RecordFraming.MARK_BYTES;
                 }
             }
-            LogFileHeader header = part.header;
-            if (header != null && header.number() == part.sequence) {
+            LogFileHeader header = scanned.header;
+            if (header != null && header.number() == scanned.sequence) {
                 durable = Math.max(durable, header.durable());
             }
         }
     }
 
-    private void read(ScannedFile part) throws IOException {
+    private void read(ScannedFile scanned) throws IOException {
         StreamTable table = new StreamTable();
         int offset = LogFileHeader.BYTES;
-        while (offset < part.end) {
-            long position = Positions.inLog(part.sequence, offset);
-            ByteBuffer payload = window.record(part.file, position);
-            if (payload != null && window.type() == RecordFraming.FOOTER && !part.isEndKnown) {
+        while (offset < scanned.end) {
+            long position = Positions.inLog(scanned.sequence, offset);
+            ByteBuffer payload = window.readRecord(scanned.file, position);
+            if (payload != null && window.type() == RecordFraming.FOOTER && !scanned.isEndKnown) {
                 break;
             }
             if (payload != null) {
                 offset += window.size();
-                take(position, payload, table);
+                replayRecord(position, payload, table);
                 continue;
             }
             if (position >= durable) {
-                cut(part, offset);
+                truncateTail(scanned, offset);
                 break;
             }
-            int next = skip(part, offset, table);
+            int next = skipCorruptRecord(scanned, offset, table);
             if (next < 0) {
                 break;
             }
             offset = next;
         }
-        if (part.unknownBelow > 0) {
-            findHurt(part, table);
+        if (scanned.unattributedEnd > 0) {
+            markAffectedStreams(scanned, table);
         }
-        WalFile file = new WalFile(part.sequence, part.file, table);
-        file.end = Positions.inLog(part.sequence, offset);
+        WalFile file = new WalFile(scanned.sequence, scanned.file, table);
+        file.end = Positions.inLog(scanned.sequence, offset);
         file.isComplete = true;
-        file.isDamaged = part.isDamaged;
-        found.add(file);
+        file.isCorrupt = scanned.isCorrupt;
+        recoveredFiles.add(file);
         end = file.end;
     }
 
-    private void take(long position, ByteBuffer payload, StreamTable table) throws UnknownFormatException {
+    private void replayRecord(long position, ByteBuffer payload, StreamTable table) throws UnknownFormatException {
         int type = window.type();
         long stream = window.stream();
-        if (type <= Journal.TYPE_MAX) {
+        if (type <= Journal.MAX_TYPE) {
             table.add(stream, position);
-            streams.inLog(position, window, payload);
+            streams.onLogRecord(position, window, payload);
         } else if (type == RecordFraming.DROP) {
-            table.add(stream, Journal.NOWHERE);
-            streams.drop(stream, position);
+            table.add(stream, Journal.NO_POSITION);
+            streams.onDropInLog(stream, position);
         } else if (type != RecordFraming.MARK && type != RecordFraming.FOOTER) {
-            throw new UnknownFormatException(WalFile.name(Positions.file(position)), "a record of type " + type);
+            throw new UnknownFormatException(WalFile.name(Positions.fileNumber(position)), "a record of type " + type);
         }
     }
 
-    private void cut(ScannedFile part, int offset) throws IOException {
-        isCut = true;
-        long at = window.findMark(part.file, part.base, offset, Math.min(part.end, part.sizeMax));
-        cutBytes = at < 0 ? 0 : at - offset;
+    private void truncateTail(ScannedFile scanned, int offset) throws IOException {
+        isTruncated = true;
+        long markOffset = window.findMark(scanned.file, scanned.base, offset, Math.min(scanned.end, scanned.maxSize));
+        truncatedBytes = markOffset < 0 ? 0 : markOffset - offset;
     }
 
     /**
      * Passes over an unreadable record. Returns the offset of the next one, or -1 when the file had no more: the header
      * of the next file, which would tell, is damaged.
      */
-    private int skip(ScannedFile part, int offset, StreamTable table) throws IOException {
-        boolean isLast = Positions.file(durable) == part.sequence;
+    private int skipCorruptRecord(ScannedFile scanned, int offset, StreamTable table) throws IOException {
+        boolean holdsDurableEnd = Positions.fileNumber(durable) == scanned.sequence;
         // Behind the durable position an unreadable record is the torn tail, and nothing behind that counts.
-        int limit = isLast ? Math.min(part.sizeMax, Positions.offset(durable)) : Math.min(part.end, part.sizeMax);
-        long position = Positions.inLog(part.sequence, offset);
-        boolean isKnown = window.isHeaderIntact(part.file, part.base, offset, limit);
-        int from = offset + (isKnown ? window.size() : Long.BYTES);
-        if (isKnown) {
-            lose(part, position, table);
+        int limit = holdsDurableEnd
+                ? Math.min(scanned.maxSize, Positions.offset(durable))
+                : Math.min(scanned.end, scanned.maxSize);
+        long position = Positions.inLog(scanned.sequence, offset);
+        boolean isHeaderIntact = window.verifyHeader(scanned.file, scanned.base, offset, limit);
+        int from = offset + (isHeaderIntact ? window.size() : Long.BYTES);
+        if (isHeaderIntact) {
+            onCorruptPayload(scanned, position, table);
         }
-        int next = (int) window.next(part.file, part.base, from, limit);
-        if (next < 0 && !isKnown && !part.isEndKnown && !isLast) {
+        int next = (int) window.findNextRecord(scanned.file, scanned.base, from, limit);
+        if (next < 0 && !isHeaderIntact && !scanned.isEndKnown && !holdsDurableEnd) {
             return -1;
         }
-        int end = next >= 0 ? next : Math.max(from, isLast ? limit : part.end);
-        part.isDamaged = true;
-        damagedThrough = Math.max(damagedThrough, part.sequence);
-        if (end > from || !isKnown) {
+        int end = next >= 0 ? next : Math.max(from, holdsDurableEnd ? limit : scanned.end);
+        scanned.isCorrupt = true;
+        lastCorruptSequence = Math.max(lastCorruptSequence, scanned.sequence);
+        if (end > from || !isHeaderIntact) {
             LOG.error(
-                    "journal file {} is corrupt from offset {} to {}", part.file.name(), isKnown ? from : offset, end);
-            part.unknownBelow = end;
+                    "journal file {} is corrupt from offset {} to {}",
+                    scanned.file.name(),
+                    isHeaderIntact ? from : offset,
+                    end);
+            scanned.unattributedEnd = end;
         }
         return end;
     }
 
     /** Only the payload of this record is damaged. */
-    private void lose(ScannedFile part, long position, StreamTable table) {
+    private void onCorruptPayload(ScannedFile scanned, long position, StreamTable table) {
         long stream = window.stream();
         if (window.type() == RecordFraming.DROP) {
-            table.add(stream, Journal.NOWHERE);
-            streams.drop(stream, position);
-        } else if (window.type() <= Journal.TYPE_MAX) {
+            table.add(stream, Journal.NO_POSITION);
+            streams.onDropInLog(stream, position);
+        } else if (window.type() <= Journal.MAX_TYPE) {
             LOG.error(
                     "journal file {} at offset {}: a record of stream {} is corrupt",
-                    part.file.name(),
+                    scanned.file.name(),
                     Positions.offset(position),
                     stream);
             table.add(stream, position);
-            streams.damage(stream, position + 1, "a record in " + part.file.name() + " is corrupt");
+            streams.reportCorruption(stream, position + 1, "a record in " + scanned.file.name() + " is corrupt");
         }
     }
 
     /** Finds the streams with fewer records than the footer says. */
-    private void findHurt(ScannedFile part, StreamTable table) throws IOException {
-        String why = "records in " + part.file.name() + " are unreadable";
-        Map<Long, Integer> expected =
-                part.isEndKnown ? LogFooter.read(window, part.file, Positions.inLog(part.sequence, part.end)) : null;
+    private void markAffectedStreams(ScannedFile scanned, StreamTable table) throws IOException {
+        String reason = "records in " + scanned.file.name() + " are unreadable";
+        Map<Long, Integer> expected = scanned.isEndKnown
+                ? LogFooter.read(window, scanned.file, Positions.inLog(scanned.sequence, scanned.end))
+                : null;
         if (expected == null) {
-            streams.damageAll(why + ", and the affected queues are unknown");
+            streams.reportUnattributedCorruption(reason + ", and the affected queues are unknown");
             return;
         }
         expected.forEach((stream, count) -> {
             if (table.count(stream) < count) {
-                streams.damage(stream, Positions.inLog(part.sequence, part.unknownBelow), why);
+                streams.reportCorruption(stream, Positions.inLog(scanned.sequence, scanned.unattributedEnd), reason);
             }
         });
     }
 
     /** The files with records, oldest first. */
-    List<WalFile> found() {
-        return found;
+    List<WalFile> recoveredFiles() {
+        return recoveredFiles;
     }
 
     /** Files without records, which can be reused. */
-    List<LogFile> unused() {
-        return unused;
+    List<LogFile> unusedFiles() {
+        return unusedFiles;
     }
 
     long nextSequence() {
-        return sequenceMax + 1;
+        return maxSequence + 1;
     }
 
     /** The end of the log. */
@@ -315,12 +324,12 @@ final class LogRecovery {
         return end;
     }
 
-    long cutBytes() {
-        return cutBytes;
+    long truncatedBytes() {
+        return truncatedBytes;
     }
 
     /** The sequence of the newest file with damage, which should be released soon; 0 for none. */
-    long damagedThrough() {
-        return damagedThrough;
+    long lastCorruptSequence() {
+        return lastCorruptSequence;
     }
 }

@@ -30,31 +30,31 @@ final class Manifest {
     record Extent(long number, int dataEnd, int indexEnd) {}
 
     private static final String PREFIX = "manifest-";
-    private static final String TEMPORARY = ".tmp";
+    private static final String TEMPORARY_SUFFIX = ".tmp";
     private static final int COMMIT_LENGTH = RecordFraming.HEADER_BYTES + 2 * Long.BYTES;
-    private static final int COMPACT_ABOVE_BYTES = 1 << 20;
+    private static final int COMPACTION_THRESHOLD_BYTES = 1 << 20;
 
     private final FileStorage storage;
     private final FileWindow window;
-    private final CheckpointAppender pieces = new CheckpointAppender();
+    private final CheckpointAppender checkpointAppender = new CheckpointAppender();
     private final Map<Long, Checkpoint> checkpoints = new HashMap<>();
     /** The positions at which streams were dropped, as long as the log files with these positions are not released. */
     private final Map<Long, Long> drops = new HashMap<>();
 
     private final TreeMap<Long, Extent> segments = new TreeMap<>();
-    private final List<Runnable> uncommitted = new ArrayList<>();
+    private final List<Runnable> pendingUpdates = new ArrayList<>();
     private @Nullable FileAppender appender;
     private long number;
-    private long batches;
-    private long released;
+    private long batchCount;
+    private long reclaimedThrough;
     private long liveBytes;
     private boolean isCommitAdded;
     /** A part of the manifest was unreadable. It is rewritten when all streams have a new checkpoint. */
-    private boolean isDamaged;
+    private boolean isCorrupt;
     /** While the manifest is read: where the first unreadable records are that may be more than a state; 0 for none. */
-    private long unreadable;
+    private long firstUnreadableOffset;
     /** The streams whose last checkpoint is lost. */
-    private final Set<Long> outdated = new TreeSet<>();
+    private final Set<Long> lostCheckpoints = new TreeSet<>();
 
     /** @param window the one of the thread that uses the manifest */
     Manifest(FileStorage storage, FileWindow window) {
@@ -72,42 +72,42 @@ final class Manifest {
     }
 
     /** Log files up to this sequence are no longer needed. */
-    long released() {
-        return released;
+    long reclaimedThrough() {
+        return reclaimedThrough;
     }
 
     /** Whether a part of the manifest could not be read. */
-    boolean isDamaged() {
-        return isDamaged;
+    boolean isCorrupt() {
+        return isCorrupt;
     }
 
     /** Sets the streams whose last checkpoint is lost, so that a new one is asked for. */
-    void outdated(Collection<Long> streams) {
-        outdated.addAll(streams);
+    void addLostCheckpoints(Collection<Long> streams) {
+        lostCheckpoints.addAll(streams);
     }
 
-    Set<Long> outdated() {
-        return outdated;
+    Set<Long> lostCheckpoints() {
+        return lostCheckpoints;
     }
 
     /** Every stream that still has an owner has a new checkpoint. */
-    void renewed() {
-        outdated.clear();
+    void onCheckpointsRenewed() {
+        lostCheckpoints.clear();
     }
 
     /** The manifest is damaged, and these segments were found. */
-    void replaceSegments(List<Extent> found) {
+    void replaceSegments(List<Extent> extents) {
         segments.clear();
-        found.forEach(each -> segments.put(each.number, each));
+        extents.forEach(extent -> segments.put(extent.number, extent));
     }
 
     // ---- adding a batch
 
     /** Adds the checkpoint of a stream. After a failure it can be added again. */
-    void addCheckpoint(long stream, long through, long since, CheckpointWriter state)
+    void addCheckpoint(long stream, long coveredEnd, long minStamp, CheckpointWriter state)
             throws IOException, FsyncFailedException {
-        Checkpoint entry = pieces.write(appender(), stream, through, since, state);
-        uncommitted.add(() -> replace(stream, entry));
+        Checkpoint entry = checkpointAppender.write(appender(), stream, coveredEnd, minStamp, state);
+        pendingUpdates.add(() -> replace(stream, entry));
     }
 
     /**
@@ -116,54 +116,54 @@ final class Manifest {
      */
     void addDrop(long stream, long position) throws IOException, FsyncFailedException {
         put(appender(), stream, position);
-        uncommitted.add(() -> drop(stream, position));
+        pendingUpdates.add(() -> drop(stream, position));
     }
 
-    /** The position at which the stream was last dropped, or {@link Journal#NOWHERE} if the manifest has none. */
-    long dropped(long stream) {
-        return drops.getOrDefault(stream, Journal.NOWHERE);
+    /** The position at which the stream was last dropped, or {@link Journal#NO_POSITION} if the manifest has none. */
+    long dropPosition(long stream) {
+        return drops.getOrDefault(stream, Journal.NO_POSITION);
     }
 
     private void drop(long stream, long position) {
         drops.put(stream, position);
-        outdated.remove(stream);
+        lostCheckpoints.remove(stream);
         Checkpoint entry = checkpoints.get(stream);
-        if (entry != null && entry.through() <= position) {
+        if (entry != null && entry.coveredEnd() <= position) {
             replace(stream, null);
         }
     }
 
     void addSegment(Extent extent) throws IOException, FsyncFailedException {
         put(appender(), extent);
-        uncommitted.add(() -> segments.put(extent.number, extent));
+        pendingUpdates.add(() -> segments.put(extent.number, extent));
     }
 
-    void addSegmentGone(long gone) throws IOException, FsyncFailedException {
-        put(appender(), new Extent(gone, 0, 0));
-        uncommitted.add(() -> segments.remove(gone));
+    void addSegmentRemoval(long segmentNumber) throws IOException, FsyncFailedException {
+        put(appender(), new Extent(segmentNumber, 0, 0));
+        pendingUpdates.add(() -> segments.remove(segmentNumber));
     }
 
     /**
      * Commits the batch, which is durable when this returns. The batch is fsynced before its commit is written. So
      * unreadable bytes before a commit are damage, and unreadable bytes behind the last commit are a torn tail.
      */
-    void commit(long releasedThrough) throws IOException, FsyncFailedException {
+    void commit(long sequence) throws IOException, FsyncFailedException {
         FileAppender target = appender();
         if (!isCommitAdded) {
             target.force();
-            putCommit(target, releasedThrough);
+            putCommit(target, sequence);
             isCommitAdded = true;
         }
         target.force();
         isCommitAdded = false;
-        uncommitted.forEach(Runnable::run);
-        uncommitted.clear();
-        release(releasedThrough);
+        pendingUpdates.forEach(Runnable::run);
+        pendingUpdates.clear();
+        markReclaimed(sequence);
     }
 
-    private void release(long releasedThrough) {
-        released = releasedThrough;
-        drops.values().removeIf(position -> Positions.file(position) <= releasedThrough);
+    private void markReclaimed(long sequence) {
+        reclaimedThrough = sequence;
+        drops.values().removeIf(position -> Positions.fileNumber(position) <= sequence);
     }
 
     /**
@@ -172,16 +172,16 @@ final class Manifest {
      */
     void compactIfDue() throws IOException, FsyncFailedException {
         FileAppender target = appender;
-        boolean isLong = target != null && target.end() > COMPACT_ABOVE_BYTES + 2 * liveBytes;
-        if (target != null && outdated.isEmpty() && (isDamaged || isLong)) {
+        boolean isOversized = target != null && target.end() > COMPACTION_THRESHOLD_BYTES + 2 * liveBytes;
+        if (target != null && lostCheckpoints.isEmpty() && (isCorrupt || isOversized)) {
             rewrite(target.file());
-            isDamaged = false;
+            isCorrupt = false;
         }
     }
 
     private void replace(long stream, @Nullable Checkpoint entry) {
         Checkpoint old = entry == null ? checkpoints.remove(stream) : checkpoints.put(stream, entry);
-        outdated.remove(stream);
+        lostCheckpoints.remove(stream);
         liveBytes += (entry == null ? 0 : entry.fileBytes()) - (old == null ? 0 : old.fileBytes());
     }
 
@@ -196,9 +196,9 @@ final class Manifest {
         target.add(0, RecordFraming.SEGMENT, 0, payload.flip());
     }
 
-    private void putCommit(FileAppender target, long releasedThrough) {
-        batches++;
-        ByteBuffer payload = ByteBuffer.allocate(16).putLong(batches).putLong(releasedThrough);
+    private void putCommit(FileAppender target, long sequence) {
+        batchCount++;
+        ByteBuffer payload = ByteBuffer.allocate(16).putLong(batchCount).putLong(sequence);
         target.add(0, RecordFraming.COMMIT, 0, payload.flip());
     }
 
@@ -206,12 +206,12 @@ final class Manifest {
     private FileAppender appender() throws IOException, FsyncFailedException {
         FileAppender target = appender;
         if (target == null) {
-            target = begin(1);
+            target = createTemporary(1);
             putCommit(target, 0);
             target.force();
             target.file().renameTo(name(1));
             number = 1;
-            storage.syncFolder();
+            storage.syncDirectory();
             appender = target;
         } else {
             target.flushIfDue();
@@ -219,8 +219,8 @@ final class Manifest {
         return target;
     }
 
-    private FileAppender begin(long newNumber) throws IOException {
-        LogFile file = storage.open(name(newNumber) + TEMPORARY);
+    private FileAppender createTemporary(long newNumber) throws IOException {
+        LogFile file = storage.open(name(newNumber) + TEMPORARY_SUFFIX);
         file.truncate(0);
         new LogFileHeader(LogFileHeader.MANIFEST, newNumber, 0, 0).write(file);
         return new FileAppender(file, base(newNumber), LogFileHeader.BYTES);
@@ -230,40 +230,40 @@ final class Manifest {
         // The new number counts only when its file is complete. After a failure, such as a full disk, the next attempt
         // uses the same file.
         long next = number + 1;
-        FileAppender target = begin(next);
-        Map<Long, Checkpoint> placed = new HashMap<>();
-        Set<Long> damaged = new TreeSet<>();
+        FileAppender target = createTemporary(next);
+        Map<Long, Checkpoint> rewritten = new HashMap<>();
+        Set<Long> corruptStreams = new TreeSet<>();
         window.reset();
-        for (Map.Entry<Long, Checkpoint> each : checkpoints.entrySet()) {
-            long stream = each.getKey();
-            ManifestCheckpointReader state = state(old, stream, each.getValue());
-            if (state.isIntact()) {
-                placed.put(stream, copy(target, stream, each.getValue(), state));
+        for (Map.Entry<Long, Checkpoint> entry : checkpoints.entrySet()) {
+            long stream = entry.getKey();
+            ManifestCheckpointReader state = storedState(old, stream, entry.getValue());
+            if (state.verify()) {
+                rewritten.put(stream, copy(target, stream, entry.getValue(), state));
             } else {
                 LOG.error(
                         "the checkpoint of stream {} in journal file {} is corrupt; requesting a new one",
                         stream,
                         old.name());
-                Checkpoint lost = each.getValue().withoutState(target.end());
-                lost.write(target, stream);
-                placed.put(stream, lost);
-                damaged.add(stream);
+                Checkpoint stateless = entry.getValue().withoutState(target.end());
+                stateless.write(target, stream);
+                rewritten.put(stream, stateless);
+                corruptStreams.add(stream);
             }
         }
         drops.forEach((stream, position) -> put(target, stream, position));
-        segments.values().forEach(each -> put(target, each));
-        putCommit(target, released);
+        segments.values().forEach(extent -> put(target, extent));
+        putCommit(target, reclaimedThrough);
         target.force();
         target.file().renameTo(name(next));
         number = next;
         // A failure here stops the node. It must not continue in the old file, because a restart would not read that
         // file.
-        storage.syncFolder();
+        storage.syncDirectory();
         appender = target;
-        placed.forEach(this::replace);
-        outdated.addAll(damaged);
-        if (isDamaged || !damaged.isEmpty()) {
-            CorruptFiles.keep(storage, old);
+        rewritten.forEach(this::replace);
+        lostCheckpoints.addAll(corruptStreams);
+        if (isCorrupt || !corruptStreams.isEmpty()) {
+            CorruptFiles.quarantine(storage, old);
         } else {
             old.delete();
         }
@@ -271,14 +271,14 @@ final class Manifest {
 
     private Checkpoint copy(FileAppender target, long stream, Checkpoint entry, ManifestCheckpointReader state)
             throws IOException, FsyncFailedException {
-        return pieces.write(target, stream, entry.through(), entry.since(), sink -> {
+        return checkpointAppender.write(target, stream, entry.coveredEnd(), entry.minStamp(), sink -> {
             while (state.remaining() > 0) {
                 sink.accept(state.next());
             }
         });
     }
 
-    private ManifestCheckpointReader state(LogFile file, long stream, Checkpoint entry) {
+    private ManifestCheckpointReader storedState(LogFile file, long stream, Checkpoint entry) {
         return new ManifestCheckpointReader(window, file, base(number), stream, entry);
     }
 
@@ -292,12 +292,12 @@ final class Manifest {
 
     /** Whether this is the name of a complete manifest. */
     static boolean isManifest(String name) {
-        return name.startsWith(PREFIX) && !isUnfinished(name);
+        return name.startsWith(PREFIX) && !isTemporary(name);
     }
 
     /** Whether this is the name of a manifest that never counts. */
-    static boolean isUnfinished(String name) {
-        return name.endsWith(TEMPORARY);
+    static boolean isTemporary(String name) {
+        return name.endsWith(TEMPORARY_SUFFIX);
     }
 
     // ---- recovery
@@ -308,7 +308,7 @@ final class Manifest {
                 storage.list().stream().filter(each -> each.startsWith(PREFIX)).toList();
         String newest = null;
         for (String name : names) {
-            if (name.endsWith(TEMPORARY)) {
+            if (name.endsWith(TEMPORARY_SUFFIX)) {
                 storage.open(name).delete();
             } else {
                 if (newest != null) {
@@ -332,46 +332,46 @@ final class Manifest {
     }
 
     /** The log shows that the manifest has lost its last batches, or that there was one. */
-    void lacksEnd() {
-        isDamaged = true;
+    void markTailLost() {
+        isCorrupt = true;
     }
 
     /** Passes the checkpoints on. */
-    void show(RecoveryStreams streams) throws IOException {
-        if (isDamaged) {
-            streams.manifestDamaged("the manifest of the journal is corrupt or missing");
+    void replay(RecoveryStreams streams) throws IOException {
+        if (isCorrupt) {
+            streams.onManifestCorrupt("the manifest of the journal is corrupt or missing");
         }
-        drops.forEach(streams::droppedBefore);
-        FileAppender from = appender;
-        if (from != null) {
-            for (Map.Entry<Long, Checkpoint> each : checkpoints.entrySet()) {
-                show(from.file(), each.getKey(), each.getValue(), streams);
+        drops.forEach(streams::onDropInManifest);
+        FileAppender source = appender;
+        if (source != null) {
+            for (Map.Entry<Long, Checkpoint> entry : checkpoints.entrySet()) {
+                replay(source.file(), entry.getKey(), entry.getValue(), streams);
             }
         }
     }
 
     /** Passes the checkpoint of one stream on, while the journal is in use. */
-    void show(long stream, RecoveryStreams streams) throws IOException {
+    void replay(long stream, RecoveryStreams streams) throws IOException {
         Checkpoint entry = checkpoints.get(stream);
         if (drops.containsKey(stream)) {
-            streams.droppedBefore(stream, dropped(stream));
+            streams.onDropInManifest(stream, dropPosition(stream));
         }
-        if (outdated.contains(stream)) {
-            streams.checkpointLost(stream, entry == null ? Journal.NOWHERE : entry.since());
+        if (lostCheckpoints.contains(stream)) {
+            streams.onCheckpointLost(stream, entry == null ? Journal.NO_POSITION : entry.minStamp());
         }
         if (entry != null && appender != null) {
             window.reset();
-            show(appender.file(), stream, entry, streams);
+            replay(appender.file(), stream, entry, streams);
         }
     }
 
-    private void show(LogFile file, long stream, Checkpoint entry, RecoveryStreams streams) throws IOException {
-        ManifestCheckpointReader state = state(file, stream, entry);
+    private void replay(LogFile file, long stream, Checkpoint entry, RecoveryStreams streams) throws IOException {
+        ManifestCheckpointReader state = storedState(file, stream, entry);
         // An owner cannot take back half a state, so everything is read before the owner sees any of it.
-        if (state.isIntact()) {
-            streams.checkpoint(stream, entry.through(), entry.since(), state);
+        if (state.verify()) {
+            streams.onCheckpoint(stream, entry.coveredEnd(), entry.minStamp(), state);
         } else {
-            streams.checkpointLost(stream, entry.since());
+            streams.onCheckpointLost(stream, entry.minStamp());
         }
     }
 
@@ -382,21 +382,21 @@ final class Manifest {
         long offset = LogFileHeader.BYTES;
         long end = offset;
         while (offset < size) {
-            if (window.isHeaderIntact(file, base, offset, size) && window.type() == RecordFraming.STATE) {
+            if (window.verifyHeader(file, base, offset, size) && window.type() == RecordFraming.STATE) {
                 // A checkpoint that is out of date need not be readable.
                 offset += window.size();
                 continue;
             }
-            ByteBuffer payload = window.record(file, base, offset, FileWindow.BYTES);
+            ByteBuffer payload = window.readRecord(file, base, offset, FileWindow.BYTES);
             if (payload == null) {
                 // A batch is durable before its commit is written. So without a later commit this is a torn tail.
-                long behind = offset + Long.BYTES;
-                if (window.find(file, base, behind, size, RecordFraming.COMMIT, COMMIT_LENGTH) < 0) {
+                long searchFrom = offset + Long.BYTES;
+                if (window.find(file, base, searchFrom, size, RecordFraming.COMMIT, COMMIT_LENGTH) < 0) {
                     break;
                 }
-                long next = window.next(file, base, behind, size);
+                long next = window.findNextRecord(file, base, searchFrom, size);
                 LOG.error("journal file {} is corrupt from offset {} to {}", file.name(), offset, next);
-                unreadable = unreadable == 0 ? offset : unreadable;
+                firstUnreadableOffset = firstUnreadableOffset == 0 ? offset : firstUnreadableOffset;
                 offset = next;
                 continue;
             }
@@ -406,7 +406,7 @@ final class Manifest {
                 end = offset;
             }
         }
-        uncommitted.clear();
+        pendingUpdates.clear();
         return end;
     }
 
@@ -417,20 +417,20 @@ final class Manifest {
         if (type == RecordFraming.CHECKPOINT) {
             Checkpoint entry = Checkpoint.read(payload, offset);
             // The records before this one, back to its start, have only its state.
-            unreadable = unreadable >= entry.start() ? 0 : unreadable;
-            uncommitted.add(() -> replace(stream, entry));
+            firstUnreadableOffset = firstUnreadableOffset >= entry.stateOffset() ? 0 : firstUnreadableOffset;
+            pendingUpdates.add(() -> replace(stream, entry));
         } else if (type == RecordFraming.DROP) {
             long position = payload.getLong();
-            uncommitted.add(() -> drop(stream, position));
+            pendingUpdates.add(() -> drop(stream, position));
         } else if (type == RecordFraming.SEGMENT) {
             Extent extent = new Extent(payload.getLong(), payload.getInt(), payload.getInt());
-            uncommitted.add(() -> place(extent));
+            pendingUpdates.add(() -> applyExtent(extent));
         } else if (type == RecordFraming.COMMIT) {
-            batches = payload.getLong();
-            uncommitted.forEach(Runnable::run);
-            release(payload.getLong());
-            uncommitted.clear();
-            isDamaged |= unreadable > 0;
+            batchCount = payload.getLong();
+            pendingUpdates.forEach(Runnable::run);
+            markReclaimed(payload.getLong());
+            pendingUpdates.clear();
+            isCorrupt |= firstUnreadableOffset > 0;
             return true;
         } else if (type != RecordFraming.STATE) {
             throw new UnknownFormatException(name(number), "a record of type " + type);
@@ -438,7 +438,7 @@ final class Manifest {
         return false;
     }
 
-    private void place(Extent extent) {
+    private void applyExtent(Extent extent) {
         if (extent.dataEnd == 0) {
             segments.remove(extent.number);
         } else {

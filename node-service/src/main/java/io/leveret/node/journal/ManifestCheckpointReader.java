@@ -27,30 +27,30 @@ final class ManifestCheckpointReader implements CheckpointReader {
     }
 
     private void rewind() {
-        offset = checkpoint.start();
+        offset = checkpoint.stateOffset();
         remaining = checkpoint.stateBytes();
     }
 
     /** Reads everything once, to see whether it can be read. */
-    boolean isIntact() throws IOException {
+    boolean verify() throws IOException {
         boolean isReadable = true;
         while (isReadable && remaining > 0) {
             isReadable = read() != null;
         }
-        boolean isWhole = isReadable && remaining == 0;
+        boolean isComplete = isReadable && remaining == 0;
         rewind();
-        return isWhole;
+        return isComplete;
     }
 
     private @Nullable ByteBuffer read() throws IOException {
-        boolean isInside = offset < checkpoint.start() + checkpoint.fileBytes();
-        ByteBuffer piece = isInside ? window.record(file, base, offset, FileWindow.BYTES) : null;
-        if (piece == null || window.type() != RecordFraming.STATE || window.stream() != stream) {
+        boolean isInRange = offset < checkpoint.stateOffset() + checkpoint.fileBytes();
+        ByteBuffer chunk = isInRange ? window.readRecord(file, base, offset, FileWindow.BYTES) : null;
+        if (chunk == null || window.type() != RecordFraming.STATE || window.stream() != stream) {
             return null;
         }
         offset += window.size();
-        remaining -= piece.remaining();
-        return piece;
+        remaining -= chunk.remaining();
+        return chunk;
     }
 
     @Override
@@ -58,16 +58,16 @@ final class ManifestCheckpointReader implements CheckpointReader {
         return remaining;
     }
 
-    /** @throws UncheckedIOException when the piece cannot be read, although {@link #isIntact} has read it */
+    /** @throws UncheckedIOException when the piece cannot be read, although {@link #verify} has read it */
     @Override
     public ByteBuffer next() {
         try {
-            ByteBuffer piece = read();
-            if (piece == null) {
+            ByteBuffer chunk = read();
+            if (chunk == null) {
                 throw new IOException("journal file " + file.name() + " became unreadable at offset " + offset
                         + " during recovery. Check the disk");
             }
-            return piece;
+            return chunk;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

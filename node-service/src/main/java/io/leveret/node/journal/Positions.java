@@ -8,16 +8,16 @@ import java.io.IOException;
  */
 final class Positions {
     static final int OFFSET_BITS = 30;
-    static final long OFFSET_MAX = (1L << OFFSET_BITS) - 1;
-    private static final long FILE_MAX = (1L << 32) - 1;
-    private static final long SEGMENT = 1L << 62;
+    static final long MAX_OFFSET = (1L << OFFSET_BITS) - 1;
+    private static final long MAX_FILE_NUMBER = (1L << 32) - 1;
+    private static final long SEGMENT_FLAG = 1L << 62;
 
     private Positions() {}
 
     /** Called before a file gets its number. */
-    static void checkFile(long number) throws IOException {
-        if (number > FILE_MAX) {
-            throw new IOException("the journal has used all of its " + FILE_MAX + " file numbers");
+    static void checkFileNumber(long number) throws IOException {
+        if (number > MAX_FILE_NUMBER) {
+            throw new IOException("the journal has used all of its " + MAX_FILE_NUMBER + " file numbers");
         }
     }
 
@@ -26,19 +26,19 @@ final class Positions {
     }
 
     static long inSegment(long number, long offset) {
-        return SEGMENT | number << OFFSET_BITS | offset;
+        return SEGMENT_FLAG | number << OFFSET_BITS | offset;
     }
 
     static boolean isInSegment(long position) {
-        return (position & SEGMENT) != 0;
+        return (position & SEGMENT_FLAG) != 0;
     }
 
     /** The sequence of a log file, or the number of a segment. */
-    static long file(long position) {
-        return (position & ~SEGMENT) >>> OFFSET_BITS;
+    static long fileNumber(long position) {
+        return (position & ~SEGMENT_FLAG) >>> OFFSET_BITS;
     }
 
     static int offset(long position) {
-        return (int) (position & OFFSET_MAX);
+        return (int) (position & MAX_OFFSET);
     }
 }

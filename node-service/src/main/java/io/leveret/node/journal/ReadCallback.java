@@ -10,11 +10,11 @@ public interface ReadCallback {
      * @param index the index of its position in the request
      * @param payload valid during the call only
      */
-    void record(int index, int type, ByteBuffer payload);
+    void onRecord(int index, int type, ByteBuffer payload);
 
     /** The record at this position cannot be read: it is damaged, or it belongs to another stream. */
-    void damaged(int index, String why);
+    void onCorrupt(int index, String reason);
 
     /** All positions have been answered. */
-    void finished();
+    void onFinished();
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>After a crash before the manifest's commit the copies do not count, and everything is as before. After the commit
- * the copies replace the originals. Bounds: {@link #ASKED_MAX} owners at a time, and the positions of one file's
+ * the copies replace the originals. Bounds: {@link #MAX_OUTSTANDING_REQUESTS} owners at a time, and the positions of one file's
  * records.
  */
 final class ReclaimJob {
@@ -36,13 +36,16 @@ final class ReclaimJob {
         FENCE
     }
 
-    private static final int ASKED_MAX = 32;
+    private static final int MAX_OUTSTANDING_REQUESTS = 32;
     private static final int SLICE_BYTES = 1 << 20;
     /** An owner hears of so many moved records at a time, which takes its event loop some 0.4 ms. */
-    private static final int MOVED_MAX = 1 << 13;
+    private static final int MAX_MOVES_PER_BATCH = 1 << 13;
 
     private record OwnerResponse(
-            long stream, Supplier<long[]> live, @Nullable CheckpointWriter checkpoint, long through) {}
+            long stream,
+            Supplier<long[]> livePositions,
+            @Nullable CheckpointWriter checkpoint,
+            long checkpointEnd) {}
 
     private record MovedRecords(long stream, long[] from, long[] to) {}
 
@@ -54,7 +57,7 @@ final class ReclaimJob {
 
         Map<Long, Long> drops();
 
-        void ring();
+        void wakeUp();
 
         void drop(long stream);
     }
@@ -66,30 +69,30 @@ final class ReclaimJob {
     private final LogFile source;
     private final long[] streams;
     private final long stamp;
-    private final ReclaimHandler owner;
+    private final ReclaimHandler handler;
     private final Context context;
     private final SegmentStore segments;
     private final Manifest manifest;
     private final FileWindow window;
-    private final ConcurrentLinkedQueue<OwnerResponse> answers = new ConcurrentLinkedQueue<>();
-    private final ConcurrentLinkedQueue<Long> settled = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<OwnerResponse> responses = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Long> acknowledgedStreams = new ConcurrentLinkedQueue<>();
     private final Set<Long> outstanding = new HashSet<>();
     /** The positions up to which this job's checkpoints reach, by stream. */
-    private final Map<Long, Long> checkpointed = new HashMap<>();
+    private final Map<Long, Long> checkpointEnds = new HashMap<>();
 
-    private final Set<Long> droppedMeanwhile = new HashSet<>();
+    private final Set<Long> droppedDuringJob = new HashSet<>();
     private final List<MovedRecords> moves = new ArrayList<>();
     private Phase phase = Phase.ASKING;
-    private int asked;
-    private int told;
-    private long throughMax;
+    private int nextStreamIndex;
+    private int nextMoveIndex;
+    private long maxCheckpointEnd;
     private long copiedBytes;
-    private @Nullable OwnerResponse copying;
+    private @Nullable OwnerResponse currentResponse;
     /** The live positions of the stream whose records are being copied, ascending. */
-    private long[] live = {};
+    private long[] livePositions = {};
 
-    private long[] copies = {};
-    private int copied;
+    private long[] newPositions = {};
+    private int copiedCount;
 
     private ReclaimJob(
             @Nullable WalFile walFile,
@@ -98,7 +101,7 @@ final class ReclaimJob {
             long until,
             LogFile source,
             long[] streams,
-            ReclaimHandler owner,
+            ReclaimHandler handler,
             Context context,
             SegmentStore segments,
             Manifest manifest,
@@ -109,35 +112,36 @@ final class ReclaimJob {
         this.until = until;
         this.source = source;
         this.streams = streams;
-        this.owner = owner;
+        this.handler = handler;
         this.context = context;
         this.segments = segments;
         this.manifest = manifest;
         this.window = window;
         this.stamp = context.endOfLog();
         window.reset();
-        segments.beginCopies(stamp);
+        segments.startCopying(stamp);
     }
 
     /** The job for a complete log file. */
     static ReclaimJob of(
             WalFile file,
-            ReclaimHandler owner,
+            ReclaimHandler handler,
             Context context,
             SegmentStore segments,
             Manifest manifest,
             FileWindow window) {
         long[] streams = Arrays.stream(file.streams.streams())
-                .filter(each -> file.streams.last(each) > context.drops().getOrDefault(each, 0L))
+                .filter(each ->
+                        file.streams.lastPosition(each) > context.drops().getOrDefault(each, 0L))
                 .toArray();
         return new ReclaimJob(
-                file, null, file.start(), file.end, file.file, streams, owner, context, segments, manifest, window);
+                file, null, file.start(), file.end, file.file, streams, handler, context, segments, manifest, window);
     }
 
     /** The job for a sparse segment. */
     static ReclaimJob of(
             Segment segment,
-            ReclaimHandler owner,
+            ReclaimHandler handler,
             Context context,
             SegmentStore segments,
             Manifest manifest,
@@ -146,7 +150,7 @@ final class ReclaimJob {
                 .filter(each -> {
                     Checkpoint checkpoint = manifest.checkpoint(each);
                     return checkpoint != null
-                            && checkpoint.through() > context.drops().getOrDefault(each, 0L);
+                            && checkpoint.coveredEnd() > context.drops().getOrDefault(each, 0L);
                 })
                 .toArray();
         return new ReclaimJob(
@@ -156,7 +160,7 @@ final class ReclaimJob {
                 Positions.inSegment(segment.number, segment.data.end()),
                 segment.data.file(),
                 streams,
-                owner,
+                handler,
                 context,
                 segments,
                 manifest,
@@ -166,13 +170,14 @@ final class ReclaimJob {
     /** The job that renews the checkpoints of streams whose last ones are lost. It releases nothing. */
     static ReclaimJob ofCheckpoints(
             LogFile anyFile,
-            ReclaimHandler owner,
+            ReclaimHandler handler,
             Context context,
             SegmentStore segments,
             Manifest manifest,
             FileWindow window) {
-        long[] asked = manifest.outdated().stream().mapToLong(Long::longValue).toArray();
-        return new ReclaimJob(null, null, 0, 0, anyFile, asked, owner, context, segments, manifest, window);
+        long[] outdatedStreams =
+                manifest.lostCheckpoints().stream().mapToLong(Long::longValue).toArray();
+        return new ReclaimJob(null, null, 0, 0, anyFile, outdatedStreams, handler, context, segments, manifest, window);
     }
 
     Phase phase() {
@@ -189,7 +194,7 @@ final class ReclaimJob {
     }
 
     /** One of the streams was dropped, so no owner will answer for it. */
-    void dropped(long stream) {
+    void onStreamDropped(long stream) {
         outstanding.remove(stream);
     }
 
@@ -198,26 +203,26 @@ final class ReclaimJob {
     /**
      * Asks owners and copies some records. Returns the number of bytes copied, or -1 when the job must wait for owners.
      */
-    long ask() throws IOException, FsyncFailedException {
-        while (asked < streams.length && outstanding.size() < ASKED_MAX) {
-            long stream = streams[asked++];
+    long queryAndCopy() throws IOException, FsyncFailedException {
+        while (nextStreamIndex < streams.length && outstanding.size() < MAX_OUTSTANDING_REQUESTS) {
+            long stream = streams[nextStreamIndex++];
             if (isRenewal() || !context.drops().containsKey(stream) || isAlive(stream)) {
                 outstanding.add(stream);
-                owner.release(new OwnerRequest(stream));
+                handler.onReclaimRequest(new OwnerRequest(stream));
             }
         }
-        if (copying == null) {
-            begin();
+        if (currentResponse == null) {
+            startNextCopy();
         }
-        OwnerResponse answer = copying;
-        if (answer == null) {
-            if (outstanding.isEmpty() && asked == streams.length && answers.isEmpty()) {
+        OwnerResponse response = currentResponse;
+        if (response == null) {
+            if (outstanding.isEmpty() && nextStreamIndex == streams.length && responses.isEmpty()) {
                 phase = Phase.SYNCING;
                 return 0;
             }
             return -1;
         }
-        return copy(answer);
+        return copy(response);
     }
 
     /** Whether this job only renews checkpoints. A stream without an owner is dropped by its answer. */
@@ -229,85 +234,87 @@ final class ReclaimJob {
         long droppedAt = context.drops().getOrDefault(stream, 0L);
         WalFile file = walFile;
         if (file != null) {
-            return file.streams.last(stream) > droppedAt;
+            return file.streams.lastPosition(stream) > droppedAt;
         }
         Checkpoint checkpoint = manifest.checkpoint(stream);
-        return checkpoint != null && checkpoint.through() > droppedAt;
+        return checkpoint != null && checkpoint.coveredEnd() > droppedAt;
     }
 
-    private void begin() {
-        OwnerResponse answer = answers.poll();
-        if (answer == null) {
+    private void startNextCopy() {
+        OwnerResponse response = responses.poll();
+        if (response == null) {
             return;
         }
-        outstanding.remove(answer.stream);
-        boolean isDropped = answer.through <= context.drops().getOrDefault(answer.stream, 0L);
-        if (answer.checkpoint == null || isDropped) {
+        outstanding.remove(response.stream);
+        boolean isDropped = response.checkpointEnd <= context.drops().getOrDefault(response.stream, 0L);
+        if (response.checkpoint == null || isDropped) {
             return;
         }
-        live = answer.live.get();
-        Arrays.sort(live);
-        copying = answer;
-        copies = new long[live.length];
-        copied = 0;
+        livePositions = response.livePositions.get();
+        Arrays.sort(livePositions);
+        currentResponse = response;
+        newPositions = new long[livePositions.length];
+        copiedCount = 0;
     }
 
-    private long copy(OwnerResponse answer) throws IOException, FsyncFailedException {
+    private long copy(OwnerResponse response) throws IOException, FsyncFailedException {
         long bytes = 0;
-        while (copied < live.length && bytes < SLICE_BYTES) {
-            long position = live[copied];
+        while (copiedCount < livePositions.length && bytes < SLICE_BYTES) {
+            long position = livePositions[copiedCount];
             if (position < from || position >= until) {
-                throw new IllegalArgumentException("stream " + answer.stream + " gave position " + position
+                throw new IllegalArgumentException("stream " + response.stream + " gave position " + position
                         + ", which is not in the requested range");
             }
-            ByteBuffer payload = window.record(source, position);
-            if (payload == null || window.stream() != answer.stream) {
-                copies[copied] = Journal.NOWHERE;
+            ByteBuffer payload = window.readRecord(source, position);
+            if (payload == null || window.stream() != response.stream) {
+                newPositions[copiedCount] = Journal.NO_POSITION;
             } else {
                 bytes += window.size();
-                copies[copied] = segments.copy(answer.stream, window.type(), window.metaBytes(), payload);
+                newPositions[copiedCount] = segments.copy(response.stream, window.type(), window.metaBytes(), payload);
             }
-            copied++;
+            copiedCount++;
         }
         copiedBytes += bytes;
-        if (copied == live.length) {
-            finish(answer);
+        if (copiedCount == livePositions.length) {
+            finishCopy(response);
         }
         return bytes;
     }
 
-    private void finish(OwnerResponse answer) throws IOException, FsyncFailedException {
-        Checkpoint before = manifest.checkpoint(answer.stream);
-        long droppedAt = context.drops().getOrDefault(answer.stream, 0L);
-        boolean isFirst = before == null || before.through() <= droppedAt;
+    private void finishCopy(OwnerResponse response) throws IOException, FsyncFailedException {
+        Checkpoint previous = manifest.checkpoint(response.stream);
+        long droppedAt = context.drops().getOrDefault(response.stream, 0L);
+        boolean isFirst = previous == null || previous.coveredEnd() <= droppedAt;
         // A stream whose checkpoint was lost may have older copies than that.
-        long first = manifest.outdated().contains(answer.stream) ? Journal.NOWHERE : stamp;
-        long since = before == null || isFirst ? first : before.since();
-        CheckpointWriter checkpoint = answer.checkpoint;
+        long initialStamp = manifest.lostCheckpoints().contains(response.stream) ? Journal.NO_POSITION : stamp;
+        long minStamp = previous == null || isFirst ? initialStamp : previous.minStamp();
+        CheckpointWriter checkpoint = response.checkpoint;
         if (checkpoint != null) {
-            manifest.addCheckpoint(answer.stream, answer.through, since, checkpoint);
-            checkpointed.put(answer.stream, answer.through);
+            manifest.addCheckpoint(response.stream, response.checkpointEnd, minStamp, checkpoint);
+            checkpointEnds.put(response.stream, response.checkpointEnd);
         }
-        throughMax = Math.max(throughMax, answer.through);
-        for (int from = 0; from < copies.length; from += MOVED_MAX) {
-            int to = Math.min(copies.length, from + MOVED_MAX);
+        maxCheckpointEnd = Math.max(maxCheckpointEnd, response.checkpointEnd);
+        for (int from = 0; from < newPositions.length; from += MAX_MOVES_PER_BATCH) {
+            int to = Math.min(newPositions.length, from + MAX_MOVES_PER_BATCH);
             moves.add(new MovedRecords(
-                    answer.stream, Arrays.copyOfRange(live, from, to), Arrays.copyOfRange(copies, from, to)));
+                    response.stream,
+                    Arrays.copyOfRange(livePositions, from, to),
+                    Arrays.copyOfRange(newPositions, from, to)));
         }
-        copying = null;
-        live = new long[0];
-        copies = new long[0];
+        currentResponse = null;
+        livePositions = new long[0];
+        newPositions = new long[0];
     }
 
     // ---- SYNCING
 
     /** Whether the log is durable as far as the manifest relies on it: for the checkpoints and the drops. */
     boolean isLogDurable() {
-        long needed = throughMax;
+        long requiredPosition = maxCheckpointEnd;
         for (long position : context.drops().values()) {
-            needed = Math.max(needed, position + 1);
+            requiredPosition = Math.max(requiredPosition, position + 1);
         }
-        return context.durable() >= needed;
+        return context.durable() >= requiredPosition;
     }
 
     /** Adds the drops to the manifest's batch. */
@@ -315,61 +322,63 @@ final class ReclaimJob {
         for (Map.Entry<Long, Long> drop : context.drops().entrySet()) {
             long stream = drop.getKey();
             long position = drop.getValue();
-            if (manifest.dropped(stream) != position) {
+            if (manifest.dropPosition(stream) != position) {
                 manifest.addDrop(stream, position);
             }
-            if (checkpointed.getOrDefault(stream, Long.MAX_VALUE) <= position) {
-                droppedMeanwhile.add(stream);
+            if (checkpointEnds.getOrDefault(stream, Long.MAX_VALUE) <= position) {
+                droppedDuringJob.add(stream);
             }
         }
     }
 
     /** The manifest has committed. */
-    void committed() {
-        segments.committed();
+    void onCommitted() {
+        segments.onCommitted();
         if (isRenewal()) {
-            manifest.renewed();
+            manifest.onCheckpointsRenewed();
         }
-        segments.drop(droppedMeanwhile);
+        segments.drop(droppedDuringJob);
         phase = Phase.MOVING;
     }
 
     // ---- MOVING
 
     /** Tells the owners the new positions. Returns true when all owners use them. */
-    boolean move() {
-        for (Long stream = settled.poll(); stream != null; stream = settled.poll()) {
+    boolean notifyOwners() {
+        for (Long stream = acknowledgedStreams.poll(); stream != null; stream = acknowledgedStreams.poll()) {
             outstanding.remove(stream);
         }
         // A stream gets its next part when it has answered the one before.
-        while (told < moves.size() && outstanding.size() < ASKED_MAX && !outstanding.contains(moves.get(told).stream)) {
-            MovedRecords next = moves.get(told++);
-            if (isAliveAfter(next.stream)) {
+        while (nextMoveIndex < moves.size()
+                && outstanding.size() < MAX_OUTSTANDING_REQUESTS
+                && !outstanding.contains(moves.get(nextMoveIndex).stream)) {
+            MovedRecords next = moves.get(nextMoveIndex++);
+            if (hasCheckpointAfterDrop(next.stream)) {
                 outstanding.add(next.stream);
                 AtomicBoolean isDone = new AtomicBoolean();
-                owner.moved(next.stream, next.from, next.to, () -> {
+                handler.onRecordsMoved(next.stream, next.from, next.to, () -> {
                     if (isDone.compareAndSet(false, true)) {
-                        settled.add(next.stream);
-                        context.ring();
+                        acknowledgedStreams.add(next.stream);
+                        context.wakeUp();
                     }
                 });
             }
         }
-        return told == moves.size() && outstanding.isEmpty();
+        return nextMoveIndex == moves.size() && outstanding.isEmpty();
     }
 
-    private boolean isAliveAfter(long stream) {
+    private boolean hasCheckpointAfterDrop(long stream) {
         Checkpoint checkpoint = manifest.checkpoint(stream);
-        return checkpoint != null && checkpoint.through() > context.drops().getOrDefault(stream, 0L);
+        return checkpoint != null && checkpoint.coveredEnd() > context.drops().getOrDefault(stream, 0L);
     }
 
-    void enter(Phase next) {
+    void transitionTo(Phase next) {
         phase = next;
     }
 
     private final class OwnerRequest implements ReclaimRequest {
         private final long stream;
-        private final AtomicBoolean isAnswered = new AtomicBoolean();
+        private final AtomicBoolean hasResponded = new AtomicBoolean();
 
         OwnerRequest(long stream) {
             this.stream = stream;
@@ -391,24 +400,24 @@ final class ReclaimJob {
         }
 
         @Override
-        public void answer(Supplier<long[]> livePositions, CheckpointWriter checkpoint) {
-            give(new OwnerResponse(stream, livePositions, checkpoint, context.endOfLog()));
+        public void respond(Supplier<long[]> livePositions, CheckpointWriter checkpoint) {
+            submitResponse(new OwnerResponse(stream, livePositions, checkpoint, context.endOfLog()));
         }
 
         @Override
-        public void forget() {
+        public void dropStream() {
             // The drop is appended here and not on the background thread, because the owner's next record belongs to a
             // new stream.
             context.drop(stream);
-            give(new OwnerResponse(stream, () -> new long[0], null, context.endOfLog()));
+            submitResponse(new OwnerResponse(stream, () -> new long[0], null, context.endOfLog()));
         }
 
-        private void give(OwnerResponse answer) {
-            if (!isAnswered.compareAndSet(false, true)) {
+        private void submitResponse(OwnerResponse response) {
+            if (!hasResponded.compareAndSet(false, true)) {
                 throw new IllegalStateException("stream " + stream + " was already answered");
             }
-            answers.add(answer);
-            context.ring();
+            responses.add(response);
+            context.wakeUp();
         }
     }
 }

@@ -27,8 +27,8 @@ public interface ReclaimRequest {
      * @param checkpoint the state of the stream without message bodies; for each record with index bytes it must tell
      *     whether the record is live
      */
-    void answer(Supplier<long[]> livePositions, CheckpointWriter checkpoint);
+    void respond(Supplier<long[]> livePositions, CheckpointWriter checkpoint);
 
     /** Answers for a stream without an owner. The journal drops it. */
-    void forget();
+    void dropStream();
 }

@@ -36,7 +36,7 @@ final class RecordFraming {
     static final int INDEX = 246;
     static final int STATE = 247;
 
-    static final int TYPE_MAX = 255;
+    static final int MAX_TYPE = 255;
 
     /** A mark is the first record of each chunk. It holds the durable position at the time of writing. */
     static final int MARK_LENGTH = HEADER_BYTES + Long.BYTES;
@@ -47,8 +47,8 @@ final class RecordFraming {
     private static final int STREAM_OFFSET = 8;
     private static final int TYPE_OFFSET = 16;
     private static final int META_OFFSET = 17;
-    private static final int CHECK_OFFSET = 18;
-    private static final int SPREAD = 0x9E3779B1;
+    private static final int HEADER_CHECKSUM_OFFSET = 18;
+    private static final int SEED_MULTIPLIER = 0x9E3779B1;
 
     private RecordFraming() {}
 
@@ -58,93 +58,93 @@ final class RecordFraming {
 
     /** In the manifest, which may be longer than a position can say, the offset runs over into the number. */
     static int seed(long position) {
-        return (int) (position >>> Positions.OFFSET_BITS) * SPREAD + Positions.offset(position);
+        return (int) (position >>> Positions.OFFSET_BITS) * SEED_MULTIPLIER + Positions.offset(position);
     }
 
-    static int length(ByteBuffer buffer, int at) {
-        return buffer.getInt(at);
+    static int length(ByteBuffer buffer, int index) {
+        return buffer.getInt(index);
     }
 
-    static long stream(ByteBuffer buffer, int at) {
-        return buffer.getLong(at + STREAM_OFFSET);
+    static long stream(ByteBuffer buffer, int index) {
+        return buffer.getLong(index + STREAM_OFFSET);
     }
 
-    static int type(ByteBuffer buffer, int at) {
-        return buffer.get(at + TYPE_OFFSET) & 0xFF;
+    static int type(ByteBuffer buffer, int index) {
+        return buffer.get(index + TYPE_OFFSET) & 0xFF;
     }
 
-    static int metaBytes(ByteBuffer buffer, int at) {
-        return buffer.get(at + META_OFFSET) & 0xFF;
+    static int metaBytes(ByteBuffer buffer, int index) {
+        return buffer.get(index + META_OFFSET) & 0xFF;
     }
 
     /** Whether this can be the header of a record of at most the given length. A cheap check before the CRC. */
-    static boolean isPlausible(ByteBuffer buffer, int at, long available) {
-        int length = length(buffer, at);
-        return length >= HEADER_BYTES && length <= available && metaBytes(buffer, at) <= length - HEADER_BYTES;
+    static boolean isPlausible(ByteBuffer buffer, int index, long available) {
+        int length = length(buffer, index);
+        return length >= HEADER_BYTES && length <= available && metaBytes(buffer, index) <= length - HEADER_BYTES;
     }
 
     /** Whether the header has zeros in place of its check, as all have in version 1. */
-    static boolean isUnchecked(ByteBuffer buffer, int at) {
-        return buffer.getShort(at + CHECK_OFFSET) == 0;
+    static boolean lacksHeaderChecksum(ByteBuffer buffer, int index) {
+        return buffer.getShort(index + HEADER_CHECKSUM_OFFSET) == 0;
     }
 
-    static void putHeader(ByteBuffer buffer, int at, int length, long stream, int type, int metaBytes) {
-        buffer.putInt(at, length);
-        buffer.putLong(at + STREAM_OFFSET, stream);
-        buffer.put(at + TYPE_OFFSET, (byte) type);
-        buffer.put(at + META_OFFSET, (byte) metaBytes);
-        buffer.putShort(at + CHECK_OFFSET, (short) 0);
+    static void putHeader(ByteBuffer buffer, int index, int length, long stream, int type, int metaBytes) {
+        buffer.putInt(index, length);
+        buffer.putLong(index + STREAM_OFFSET, stream);
+        buffer.put(index + TYPE_OFFSET, (byte) type);
+        buffer.put(index + META_OFFSET, (byte) metaBytes);
+        buffer.putShort(index + HEADER_CHECKSUM_OFFSET, (short) 0);
     }
 
     /**
      * Writes the CRC and the padding of the record at an index of the buffer. Changes the buffer's position and limit.
      */
-    static void seal(ByteBuffer buffer, int at, long position) {
-        int length = length(buffer, at);
+    static void seal(ByteBuffer buffer, int index, long position) {
+        int length = length(buffer, index);
         for (int padding = length; padding < aligned(length); padding++) {
-            buffer.put(at + padding, (byte) 0);
+            buffer.put(index + padding, (byte) 0);
         }
-        buffer.putInt(at + CRC_OFFSET, seed(position));
+        buffer.putInt(index + CRC_OFFSET, seed(position));
         CRC32C crc = new CRC32C();
-        crc.update(buffer.limit(at + CHECK_OFFSET).position(at));
-        buffer.limit(at + length).putShort(at + CHECK_OFFSET, (short) crc.getValue());
-        crc.update(buffer.position(at + CHECK_OFFSET));
-        buffer.putInt(at + CRC_OFFSET, (int) crc.getValue());
+        crc.update(buffer.limit(index + HEADER_CHECKSUM_OFFSET).position(index));
+        buffer.limit(index + length).putShort(index + HEADER_CHECKSUM_OFFSET, (short) crc.getValue());
+        crc.update(buffer.position(index + HEADER_CHECKSUM_OFFSET));
+        buffer.putInt(index + CRC_OFFSET, (int) crc.getValue());
     }
 
     /**
      * Whether the header of a record was written as it is at this position, whatever became of the payload. Changes the
      * buffer's position and limit; the bytes stay the same.
      */
-    static boolean isHeaderIntact(ByteBuffer buffer, int at, long position) {
-        short check = buffer.getShort(at + CHECK_OFFSET);
-        int stored = buffer.getInt(at + CRC_OFFSET);
-        buffer.putInt(at + CRC_OFFSET, seed(position));
-        short computed = (short) crc(buffer, at, CHECK_OFFSET);
-        buffer.putInt(at + CRC_OFFSET, stored);
-        return check == computed;
+    static boolean isHeaderIntact(ByteBuffer buffer, int index, long position) {
+        short storedChecksum = buffer.getShort(index + HEADER_CHECKSUM_OFFSET);
+        int storedCrc = buffer.getInt(index + CRC_OFFSET);
+        buffer.putInt(index + CRC_OFFSET, seed(position));
+        short computed = (short) crc(buffer, index, HEADER_CHECKSUM_OFFSET);
+        buffer.putInt(index + CRC_OFFSET, storedCrc);
+        return storedChecksum == computed;
     }
 
     /**
      * Whether a plausible record was written at this position. Changes the buffer's position and limit; the bytes stay
      * the same.
      */
-    static boolean isIntact(ByteBuffer buffer, int at, long position) {
-        int stored = buffer.getInt(at + CRC_OFFSET);
-        buffer.putInt(at + CRC_OFFSET, seed(position));
-        int computed = crc(buffer, at, length(buffer, at));
-        buffer.putInt(at + CRC_OFFSET, stored);
-        return stored == computed;
+    static boolean isIntact(ByteBuffer buffer, int index, long position) {
+        int storedCrc = buffer.getInt(index + CRC_OFFSET);
+        buffer.putInt(index + CRC_OFFSET, seed(position));
+        int computed = crc(buffer, index, length(buffer, index));
+        buffer.putInt(index + CRC_OFFSET, storedCrc);
+        return storedCrc == computed;
     }
 
     /** Sets position and limit of the buffer to the payload of a record. */
-    static ByteBuffer payload(ByteBuffer buffer, int at) {
-        return buffer.limit(at + length(buffer, at)).position(at + HEADER_BYTES);
+    static ByteBuffer payload(ByteBuffer buffer, int index) {
+        return buffer.limit(index + length(buffer, index)).position(index + HEADER_BYTES);
     }
 
-    private static int crc(ByteBuffer buffer, int at, int length) {
+    private static int crc(ByteBuffer buffer, int index, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(buffer.limit(at + length).position(at));
+        crc.update(buffer.limit(index + length).position(index));
         return (int) crc.getValue();
     }
 }

@@ -17,25 +17,25 @@ final class RecoveryStreams {
 
     private static final class State {
         /** The checkpoint covers the records below this position. */
-        long through = Journal.NOWHERE;
+        long checkpointEnd = Journal.NO_POSITION;
         /** Records below this position belong to an earlier, dropped stream of this number. */
-        long born = Journal.NOWHERE;
+        long startPosition = Journal.NO_POSITION;
 
         /** Copies with an older stamp belong to an earlier stream of this number, too. */
-        long since = Journal.NOWHERE;
+        long minStamp = Journal.NO_POSITION;
 
-        long droppedAt = Journal.NOWHERE;
+        long droppedAt = Journal.NO_POSITION;
         boolean isCheckpointLost;
-        boolean isDamaged;
+        boolean isCorrupt;
     }
 
     private final RecoveryVisitor visitor;
     private final Map<Long, State> states = new HashMap<>();
-    private boolean isManifestDamaged;
-    private boolean isWholeDamaged;
+    private boolean isManifestCorrupt;
+    private boolean hasUnattributedCorruption;
     private long records;
-    private long stored;
-    private int damagedStreams;
+    private long storedRecords;
+    private int corruptStreams;
 
     RecoveryStreams(RecoveryVisitor visitor) {
         this.visitor = visitor;
@@ -46,121 +46,123 @@ final class RecoveryStreams {
         if (state == null) {
             state = new State();
             states.put(stream, state);
-            if (isManifestDamaged) {
-                loseCheckpoint(stream, state);
+            if (isManifestCorrupt) {
+                markCheckpointLost(stream, state);
             }
         }
         return state;
     }
 
-    private void loseCheckpoint(long stream, State state) {
+    private void markCheckpointLost(long stream, State state) {
         state.isCheckpointLost = true;
-        damage(stream, state, "its last checkpoint is unreadable");
-        visitor.checkpointLost(stream);
+        reportCorruption(stream, state, "its last checkpoint is unreadable");
+        visitor.onCheckpointLost(stream);
     }
 
     /** The last checkpoint of any stream may be lost. Called before everything else. */
-    void manifestDamaged(String why) {
-        isManifestDamaged = true;
-        damageAll(why);
+    void onManifestCorrupt(String reason) {
+        isManifestCorrupt = true;
+        reportUnattributedCorruption(reason);
     }
 
     /** The manifest says that the stream was dropped at this position. */
-    void droppedBefore(long stream, long position) {
+    void onDropInManifest(long stream, long position) {
         State state = state(stream);
         state.droppedAt = position;
-        state.born = position;
+        state.startPosition = position;
     }
 
     /**
      * The stream has a checkpoint.
      *
-     * @param through the checkpoint covers the records of the stream below this position
-     * @param since copies in segments with an older stamp belong to an earlier, dropped stream of this number
+     * @param checkpointEnd the checkpoint covers the records of the stream below this position
+     * @param minStamp copies in segments with an older stamp belong to an earlier, dropped stream of this number
      */
-    void checkpoint(long stream, long through, long since, CheckpointReader content) {
+    void onCheckpoint(long stream, long checkpointEnd, long minStamp, CheckpointReader content) {
         State state = state(stream);
-        state.through = through;
-        state.since = since;
-        visitor.checkpoint(stream, content);
+        state.checkpointEnd = checkpointEnd;
+        state.minStamp = minStamp;
+        visitor.onCheckpoint(stream, content);
     }
 
     /** The stream had a checkpoint, which is unreadable. All of its records that are in the log are visited again. */
-    void checkpointLost(long stream, long since) {
+    void onCheckpointLost(long stream, long minStamp) {
         State state = state(stream);
-        state.since = since;
+        state.minStamp = minStamp;
         if (!state.isCheckpointLost) {
-            loseCheckpoint(stream, state);
+            markCheckpointLost(stream, state);
         }
     }
 
     /** An entry of a segment's index. The stamp is the end of the log at the time of the copy. */
-    boolean inSegment(long stream, long stamp, long position, int type, ByteBuffer meta, int payloadBytes) {
-        State state = isManifestDamaged ? state(stream) : states.get(stream);
+    boolean onSegmentEntry(long stream, long stamp, long position, int type, ByteBuffer meta, int payloadBytes) {
+        State state = isManifestCorrupt ? state(stream) : states.get(stream);
         // A stream that never had a checkpoint was dropped, so it has no live records here.
-        if (state == null || (state.through == Journal.NOWHERE && !state.isCheckpointLost) || stamp < state.since) {
+        if (state == null
+                || (state.checkpointEnd == Journal.NO_POSITION && !state.isCheckpointLost)
+                || stamp < state.minStamp) {
             return false;
         }
-        stored++;
-        return visitor.stored(stream, position, type, meta, payloadBytes);
+        storedRecords++;
+        return visitor.onStoredRecord(stream, position, type, meta, payloadBytes);
     }
 
-    void inLog(long position, FileWindow window, ByteBuffer payload) {
+    void onLogRecord(long position, FileWindow window, ByteBuffer payload) {
         State state = state(window.stream());
-        if (position < state.born) {
+        if (position < state.startPosition) {
             return;
         }
-        if (position >= state.through) {
+        if (position >= state.checkpointEnd) {
             records++;
-            visitor.record(window.stream(), position, window.type(), payload);
+            visitor.onRecord(window.stream(), position, window.type(), payload);
         } else if (window.metaBytes() > 0) {
-            stored++;
+            storedRecords++;
             int bytes = payload.remaining();
             payload.limit(payload.position() + window.metaBytes());
-            visitor.stored(window.stream(), position, window.type(), payload, bytes);
+            visitor.onStoredRecord(window.stream(), position, window.type(), payload, bytes);
         }
     }
 
-    void drop(long stream, long position) {
+    void onDropInLog(long stream, long position) {
         State state = state(stream);
-        if (position < state.through) {
+        if (position < state.checkpointEnd) {
             return;
         }
         state.droppedAt = position;
-        state.born = position;
-        state.through = Journal.NOWHERE;
-        state.isDamaged = false;
+        state.startPosition = position;
+        state.checkpointEnd = Journal.NO_POSITION;
+        state.isCorrupt = false;
         state.isCheckpointLost = false;
-        visitor.dropped(stream);
+        visitor.onDropped(stream);
     }
 
     /**
      * Records of the stream below this position are unreadable. If the checkpoint covers all of them, at most the bodies
      * of messages are lost, and the visitor notices that no record has them.
      */
-    void damage(long stream, long below, String why) {
+    void reportCorruption(long stream, long endPosition, String reason) {
         State state = state(stream);
-        if (below > state.born && below > state.through) {
-            damage(stream, state, why);
+        if (endPosition > state.startPosition && endPosition > state.checkpointEnd) {
+            reportCorruption(stream, state, reason);
         }
     }
 
     /** Reports damage that may affect any stream, also one without records here. */
-    void damageAll(String why) {
-        LOG.error("journal corruption: {}; any replica on this node may lack records", why);
-        isWholeDamaged = true;
+    void reportUnattributedCorruption(String reason) {
+        LOG.error("journal corruption: {}; any replica on this node may lack records", reason);
+        hasUnattributedCorruption = true;
     }
 
-    private void damage(long stream, State state, String why) {
-        if (!state.isDamaged) {
-            state.isDamaged = true;
-            damagedStreams++;
-            visitor.damaged(stream, why);
+    private void reportCorruption(long stream, State state, String reason) {
+        if (!state.isCorrupt) {
+            state.isCorrupt = true;
+            corruptStreams++;
+            visitor.onCorruption(stream, reason);
         }
     }
 
     /** The streams that need a new checkpoint. */
-    List<Long> withoutCheckpoint() {
+    List<Long> streamsWithLostCheckpoint() {
         List<Long> streams = new ArrayList<>();
         states.forEach((stream, state) -> {
             if (state.isCheckpointLost) {
@@ -174,14 +176,14 @@ final class RecoveryStreams {
     Map<Long, Long> drops() {
         Map<Long, Long> drops = new HashMap<>();
         states.forEach((stream, state) -> {
-            if (state.droppedAt != Journal.NOWHERE) {
+            if (state.droppedAt != Journal.NO_POSITION) {
                 drops.put(stream, state.droppedAt);
             }
         });
         return drops;
     }
 
-    RecoveryReport report(long cutBytes) {
-        return new RecoveryReport(isWholeDamaged, records, stored, damagedStreams, cutBytes);
+    RecoveryReport report(long truncatedBytes) {
+        return new RecoveryReport(hasUnattributedCorruption, records, storedRecords, corruptStreams, truncatedBytes);
     }
 }

@@ -6,12 +6,12 @@ import java.nio.ByteBuffer;
  * Receives the content of the journal during recovery, in append order for each stream. Buffers are valid during the
  * call only.
  *
- * <p>A checkpoint is the state of the owner at one moment. Records after it are applied ({@link #record}). Older
- * records only tell the positions of the messages that are live in that state ({@link #stored}).
+ * <p>A checkpoint is the state of the owner at one moment. Records after it are applied ({@link #onRecord}). Older
+ * records only tell the positions of the messages that are live in that state ({@link #onStoredRecord}).
  */
 public interface RecoveryVisitor {
     /** The state that the owner gave with its last answer. It comes first. A stream without this call begins empty. */
-    void checkpoint(long stream, CheckpointReader state);
+    void onCheckpoint(long stream, CheckpointReader state);
 
     /**
      * A record that is older than the stream's checkpoint. If its message is live in the checkpoint, this is the
@@ -21,23 +21,23 @@ public interface RecoveryVisitor {
      * @param payloadBytes the size of the whole payload, including these bytes
      * @return whether the message is live
      */
-    boolean stored(long stream, long position, int type, ByteBuffer meta, int payloadBytes);
+    boolean onStoredRecord(long stream, long position, int type, ByteBuffer meta, int payloadBytes);
 
     /** A record that was appended after the checkpoint. */
-    void record(long stream, long position, int type, ByteBuffer payload);
+    void onRecord(long stream, long position, int type, ByteBuffer payload);
 
     /** The stream was dropped here. Later records under this number belong to a new stream. */
-    void dropped(long stream);
+    void onDropped(long stream);
 
     /**
      * The last checkpoint of the stream is unreadable, and an older one or none comes in its place. So the message of a
-     * {@link #stored} record that the state does not know may be live. Called before {@link #checkpoint}.
+     * {@link #onStoredRecord} record that the state does not know may be live. Called before {@link #onCheckpoint}.
      */
-    void checkpointLost(long stream);
+    void onCheckpointLost(long stream);
 
     /**
      * Some records of this stream are unreadable, so the visited records do not form a state that the stream ever had.
      * All others are visited, before or after this call.
      */
-    void damaged(long stream, String why);
+    void onCorruption(long stream, String reason);
 }

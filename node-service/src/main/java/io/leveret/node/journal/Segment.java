@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
  * The background thread writes it. The owners of the streams decrement its counters of live records.
  */
 final class Segment {
-    static final String DATA = "segment-";
+    static final String DATA_PREFIX = "segment-";
 
     /** Consecutive records of one stream. The count includes only live ones. */
     record Run(long stream, int start, int count) {}
@@ -19,16 +19,16 @@ final class Segment {
     private static final class Batch {
         final int[] starts;
         final long[] streams;
-        final AtomicIntegerArray live;
+        final AtomicIntegerArray liveCounts;
 
         Batch(Run[] runs) {
             starts = new int[runs.length];
             streams = new long[runs.length];
-            live = new AtomicIntegerArray(runs.length);
+            liveCounts = new AtomicIntegerArray(runs.length);
             for (int i = 0; i < runs.length; i++) {
                 starts[i] = runs[i].start;
                 streams[i] = runs[i].stream;
-                live.set(i, runs[i].count);
+                liveCounts.set(i, runs[i].count);
             }
         }
     }
@@ -36,20 +36,20 @@ final class Segment {
     final long number;
     final FileAppender data;
     final FileAppender index;
-    private final AtomicInteger live = new AtomicInteger();
+    private final AtomicInteger liveRecords = new AtomicInteger();
     private volatile Batch[] batches = {};
-    private volatile int total;
+    private volatile int totalRecords;
     private volatile boolean isClosed;
 
-    Segment(long number, LogFile dataFile, LogFile indexFile, Manifest.Extent filled) {
+    Segment(long number, LogFile dataFile, LogFile indexFile, Manifest.Extent extent) {
         this.number = number;
         long base = Positions.inSegment(number, 0);
-        this.data = new FileAppender(dataFile, base, filled.dataEnd());
-        this.index = new FileAppender(indexFile, base, filled.indexEnd());
+        this.data = new FileAppender(dataFile, base, extent.dataEnd());
+        this.index = new FileAppender(indexFile, base, extent.indexEnd());
     }
 
     static String dataName(long number) {
-        return String.format(DATA + "%016x", number);
+        return String.format(DATA_PREFIX + "%016x", number);
     }
 
     static String indexName(long number) {
@@ -63,30 +63,30 @@ final class Segment {
     /**
      * Adds runs.
      *
-     * @param recorded number of all records of these runs in the file, live or not
+     * @param recordCount number of all records of these runs in the file, live or not
      */
-    void add(Run[] runs, int recorded) {
+    void add(Run[] runs, int recordCount) {
         if (runs.length > 0) {
-            Batch[] longer = Arrays.copyOf(batches, batches.length + 1);
-            longer[batches.length] = new Batch(runs);
-            batches = longer;
+            Batch[] extended = Arrays.copyOf(batches, batches.length + 1);
+            extended[batches.length] = new Batch(runs);
+            batches = extended;
             for (Run run : runs) {
-                live.addAndGet(run.count);
+                liveRecords.addAndGet(run.count);
             }
         }
-        total += recorded;
+        totalRecords += recordCount;
     }
 
     void discard(long stream, int offset) {
-        Batch[] all = batches;
-        for (int i = all.length - 1; i >= 0; i--) {
-            Batch batch = all[i];
+        Batch[] snapshot = batches;
+        for (int i = snapshot.length - 1; i >= 0; i--) {
+            Batch batch = snapshot[i];
             if (batch.starts[0] <= offset) {
                 int found = Arrays.binarySearch(batch.starts, offset);
                 int run = found >= 0 ? found : -found - 2;
                 if (batch.streams[run] == stream) {
-                    batch.live.decrementAndGet(run);
-                    live.decrementAndGet();
+                    batch.liveCounts.decrementAndGet(run);
+                    liveRecords.decrementAndGet();
                 }
                 return;
             }
@@ -98,7 +98,7 @@ final class Segment {
         for (Batch batch : batches) {
             for (int run = 0; run < batch.streams.length; run++) {
                 if (streams.contains(batch.streams[run])) {
-                    live.addAndGet(-batch.live.getAndSet(run, 0));
+                    liveRecords.addAndGet(-batch.liveCounts.getAndSet(run, 0));
                 }
             }
         }
@@ -107,7 +107,7 @@ final class Segment {
     /** The streams with runs, in ascending order. */
     long[] streams() {
         return Arrays.stream(batches)
-                .flatMapToLong(each -> Arrays.stream(each.streams))
+                .flatMapToLong(batch -> Arrays.stream(batch.streams))
                 .distinct()
                 .sorted()
                 .toArray();
@@ -119,14 +119,14 @@ final class Segment {
 
     /** Whether at most half of the records are live. Copying these takes no more space than it frees. */
     boolean isSparse() {
-        return isClosed && 2L * live.get() <= total;
+        return isClosed && 2L * liveRecords.get() <= totalRecords;
     }
 
-    int live() {
-        return live.get();
+    int liveRecords() {
+        return liveRecords.get();
     }
 
-    int total() {
-        return total;
+    int totalRecords() {
+        return totalRecords;
     }
 }

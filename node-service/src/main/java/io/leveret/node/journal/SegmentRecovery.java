@@ -15,7 +15,7 @@ final class SegmentRecovery {
     private final RecoveryStreams streams;
     private final FileWindow window;
     private final List<Segment.Run> runs = new ArrayList<>();
-    private int recorded;
+    private int recordCount;
 
     SegmentRecovery(Segment segment, RecoveryStreams streams, FileWindow window) {
         this.segment = segment;
@@ -28,25 +28,25 @@ final class SegmentRecovery {
         int offset = LogFileHeader.BYTES;
         int dataOffset = LogFileHeader.BYTES;
         while (offset < extent.indexEnd()) {
-            ByteBuffer payload = window.record(index, Positions.inSegment(segment.number, offset));
+            ByteBuffer payload = window.readRecord(index, Positions.inSegment(segment.number, offset));
             if (payload == null || window.type() != RecordFraming.INDEX) {
                 LOG.warn("journal index {} is corrupt; reading its segment instead", index.name());
                 scan(dataOffset, extent.dataEnd());
                 break;
             }
             offset += window.size();
-            dataOffset = entries(window.stream(), payload);
+            dataOffset = visitRun(window.stream(), payload);
         }
         return runs.toArray(new Segment.Run[0]);
     }
 
     /** The number of records seen, live or not. */
-    int recorded() {
-        return recorded;
+    int recordCount() {
+        return recordCount;
     }
 
     /** Passes the entries of a run on, and returns the end of the run in the segment. */
-    private int entries(long stream, ByteBuffer payload) {
+    private int visitRun(long stream, ByteBuffer payload) {
         long stamp = payload.getLong();
         int metaBytes = payload.getInt();
         int count = payload.getInt();
@@ -61,17 +61,17 @@ final class SegmentRecovery {
             payload.position(payload.position() + metaBytes);
             start = start < 0 ? offset : start;
             end = offset + RecordFraming.aligned(length);
-            live += show(stream, stamp, offset, type, meta, length);
+            live += visitEntry(stream, stamp, offset, type, meta, length);
         }
-        recorded += count;
+        recordCount += count;
         runs.add(new Segment.Run(stream, start, live));
         return end;
     }
 
-    private int show(long stream, long stamp, int offset, int type, ByteBuffer meta, int length) {
+    private int visitEntry(long stream, long stamp, int offset, int type, ByteBuffer meta, int length) {
         long position = Positions.inSegment(segment.number, offset);
         int payloadBytes = length - RecordFraming.HEADER_BYTES;
-        return streams.inSegment(stream, stamp, position, type, meta, payloadBytes) ? 1 : 0;
+        return streams.onSegmentEntry(stream, stamp, position, type, meta, payloadBytes) ? 1 : 0;
     }
 
     /** Reads the records themselves, without the index. Their stamp is in the mark before them. */
@@ -81,10 +81,10 @@ final class SegmentRecovery {
         long stamp = lastStamp(data, from);
         int offset = from;
         while (offset < end) {
-            ByteBuffer payload = window.record(data, Positions.inSegment(segment.number, offset));
+            ByteBuffer payload = window.readRecord(data, Positions.inSegment(segment.number, offset));
             if (payload == null) {
                 // The owners notice which of their messages are in no record.
-                int next = (int) window.next(data, base, offset + Long.BYTES, end);
+                int next = (int) window.findNextRecord(data, base, offset + Long.BYTES, end);
                 LOG.error(
                         "journal file {} is corrupt from offset {} to {}", data.name(), offset, next < 0 ? end : next);
                 if (next < 0) {
@@ -100,23 +100,23 @@ final class SegmentRecovery {
                 int length = payload.remaining() + RecordFraming.HEADER_BYTES;
                 ByteBuffer meta = payload.limit(payload.position() + window.metaBytes());
                 long stream = window.stream();
-                int live = show(stream, stamp, offset, window.type(), meta, length);
-                recorded++;
+                int live = visitEntry(stream, stamp, offset, window.type(), meta, length);
+                recordCount++;
                 runs.add(new Segment.Run(stream, offset, live));
             }
             offset += size;
         }
     }
 
-    private long lastStamp(LogFile data, int before) throws IOException {
+    private long lastStamp(LogFile data, int endOffset) throws IOException {
         long stamp = 0;
         int offset = LogFileHeader.BYTES;
-        while (offset < before) {
-            offset = (int) window.findMark(data, Positions.inSegment(segment.number, 0), offset, before);
+        while (offset < endOffset) {
+            offset = (int) window.findMark(data, Positions.inSegment(segment.number, 0), offset, endOffset);
             if (offset < 0) {
                 break;
             }
-            stamp = window.markedDurable();
+            stamp = window.markDurablePosition();
             offset += RecordFraming.MARK_BYTES;
         }
         return stamp;

@@ -18,21 +18,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentStore {
     private static final int ENTRY_BYTES = Integer.BYTES + Integer.BYTES + 1;
-    private static final int ENTRIES_MAX = 4096;
+    private static final int MAX_ENTRIES = 4096;
 
     private final FileStorage storage;
     private final int segmentBytes;
     private final boolean isInherited;
     private final ConcurrentSkipListMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
     /** Segments with copies that the manifest does not contain yet. */
-    private final List<Segment> filled = new ArrayList<>();
+    private final List<Segment> uncommittedSegments = new ArrayList<>();
 
     private final List<Segment.Run> runs = new ArrayList<>();
-    private final ByteBuffer entries = ByteBuffer.allocate(ENTRIES_MAX * (ENTRY_BYTES + Journal.META_BYTES_MAX));
-    private long entriesStream;
-    private int entriesMeta;
-    private int entriesCount;
-    private int entriesStart;
+    private final ByteBuffer entries = ByteBuffer.allocate(MAX_ENTRIES * (ENTRY_BYTES + Journal.MAX_META_BYTES));
+    private long runStream;
+    private int runMetaBytes;
+    private int runEntryCount;
+    private int runStart;
     private long stamp;
     private @Nullable Segment current;
     /** A number is never reused while the node runs, because an old position must not lead to another record. */
@@ -47,7 +47,7 @@ final class SegmentStore {
     // ---- copying
 
     /** Sets the stamp of the following copies: the current end of the log. */
-    void beginCopies(long endOfLog) {
+    void startCopying(long endOfLog) {
         stamp = endOfLog;
     }
 
@@ -55,7 +55,7 @@ final class SegmentStore {
     long copy(long stream, int type, int metaBytes, ByteBuffer payload) throws IOException, FsyncFailedException {
         Segment segment = segmentFor(RecordFraming.HEADER_BYTES + payload.remaining());
         segment.data.flushIfDue();
-        if (entriesCount > 0 && (entriesStream != stream || entriesMeta != metaBytes || entriesCount == ENTRIES_MAX)) {
+        if (runEntryCount > 0 && (runStream != stream || runMetaBytes != metaBytes || runEntryCount == MAX_ENTRIES)) {
             endRun(segment);
         }
         ByteBuffer meta = payload.duplicate();
@@ -63,27 +63,27 @@ final class SegmentStore {
         int length = RecordFraming.HEADER_BYTES + payload.remaining();
         long position = segment.data.add(stream, type, metaBytes, payload);
         int offset = Positions.offset(position);
-        if (entriesCount == 0) {
-            entriesStream = stream;
-            entriesMeta = metaBytes;
-            entriesStart = offset;
+        if (runEntryCount == 0) {
+            runStream = stream;
+            runMetaBytes = metaBytes;
+            runStart = offset;
         }
         entries.putInt(offset).putInt(length).put((byte) type).put(meta);
-        entriesCount++;
+        runEntryCount++;
         return position;
     }
 
     private void endRun(Segment segment) throws IOException, FsyncFailedException {
-        if (entriesCount == 0) {
+        if (runEntryCount == 0) {
             return;
         }
         ByteBuffer payload = ByteBuffer.allocate(16 + entries.position());
-        payload.putLong(stamp).putInt(entriesMeta).putInt(entriesCount);
+        payload.putLong(stamp).putInt(runMetaBytes).putInt(runEntryCount);
         payload.put(entries.flip());
-        segment.index.add(entriesStream, RecordFraming.INDEX, 0, payload.flip());
-        runs.add(new Segment.Run(entriesStream, entriesStart, entriesCount));
+        segment.index.add(runStream, RecordFraming.INDEX, 0, payload.flip());
+        runs.add(new Segment.Run(runStream, runStart, runEntryCount));
         entries.clear();
-        entriesCount = 0;
+        runEntryCount = 0;
         segment.index.flushIfDue();
     }
 
@@ -100,10 +100,10 @@ final class SegmentStore {
             segment = create();
             current = segment;
         }
-        if (!filled.contains(segment)) {
+        if (!uncommittedSegments.contains(segment)) {
             ByteBuffer mark = ByteBuffer.allocate(Long.BYTES).putLong(0, stamp);
             segment.data.add(0, RecordFraming.MARK, 0, mark);
-            filled.add(segment);
+            uncommittedSegments.add(segment);
         }
         return segment;
     }
@@ -116,14 +116,14 @@ final class SegmentStore {
 
     private Segment create() throws IOException, FsyncFailedException {
         long number = segments.isEmpty() ? nextNumber : Math.max(nextNumber, segments.lastKey() + 1);
-        Positions.checkFile(number);
+        Positions.checkFileNumber(number);
         LogFile data = storage.open(Segment.dataName(number));
         LogFile index = storage.open(Segment.indexName(number));
         data.truncate(0);
         index.truncate(0);
         new LogFileHeader(LogFileHeader.SEGMENT, number, 0, 0).write(data);
         new LogFileHeader(LogFileHeader.INDEX, number, 0, 0).write(index);
-        storage.syncFolder();
+        storage.syncDirectory();
         nextNumber = number + 1;
         Segment segment =
                 new Segment(number, data, index, new Manifest.Extent(number, LogFileHeader.BYTES, LogFileHeader.BYTES));
@@ -132,11 +132,11 @@ final class SegmentStore {
     }
 
     private void publishRuns(Segment segment) {
-        int recorded = 0;
+        int recordCount = 0;
         for (Segment.Run run : runs) {
-            recorded += run.count();
+            recordCount += run.count();
         }
-        segment.add(runs.toArray(new Segment.Run[0]), recorded);
+        segment.add(runs.toArray(new Segment.Run[0]), recordCount);
         runs.clear();
     }
 
@@ -147,28 +147,28 @@ final class SegmentStore {
             endRun(last);
             publishRuns(last);
         }
-        for (Segment segment : filled) {
+        for (Segment segment : uncommittedSegments) {
             segment.data.force();
             segment.index.force();
         }
-        return List.copyOf(filled);
+        return List.copyOf(uncommittedSegments);
     }
 
     /** The manifest has committed the copies, so a new batch begins. */
-    void committed() {
-        filled.clear();
+    void onCommitted() {
+        uncommittedSegments.clear();
     }
 
     // ---- for any thread
 
     @Nullable
     LogFile find(long position) {
-        Segment segment = segments.get(Positions.file(position));
+        Segment segment = segments.get(Positions.fileNumber(position));
         return segment == null ? null : segment.data.file();
     }
 
     void discard(long stream, long position) {
-        Segment segment = segments.get(Positions.file(position));
+        Segment segment = segments.get(Positions.fileNumber(position));
         if (segment != null) {
             segment.discard(stream, Positions.offset(position));
         }
@@ -189,7 +189,7 @@ final class SegmentStore {
     // ---- for the background
 
     void drop(Set<Long> streams) {
-        segments.values().forEach(each -> each.drop(streams));
+        segments.values().forEach(segment -> segment.drop(streams));
     }
 
     /** The segment with the lowest share of live records, or null when none should be rewritten. */
@@ -198,7 +198,9 @@ final class SegmentStore {
         Segment best = null;
         for (Segment segment : segments.values()) {
             if (segment.isSparse()
-                    && (best == null || (long) segment.live() * best.total() < (long) best.live() * segment.total())) {
+                    && (best == null
+                            || (long) segment.liveRecords() * best.totalRecords()
+                                    < (long) best.liveRecords() * segment.totalRecords())) {
                 best = segment;
             }
         }
@@ -215,8 +217,8 @@ final class SegmentStore {
 
     /** Passes the entries of the indexes on, and deletes files that the manifest does not contain. */
     void recover(Manifest manifest, RecoveryStreams streams, FileWindow window) throws IOException {
-        if (manifest.isDamaged()) {
-            manifest.replaceSegments(allOnDisk());
+        if (manifest.isCorrupt()) {
+            manifest.replaceSegments(extentsOnDisk());
         }
         for (Manifest.Extent extent : manifest.segments()) {
             Segment segment = new Segment(
@@ -225,7 +227,7 @@ final class SegmentStore {
                     storage.open(Segment.indexName(extent.number())),
                     extent);
             SegmentRecovery recovery = new SegmentRecovery(segment, streams, window);
-            segment.add(recovery.run(extent), recovery.recorded());
+            segment.add(recovery.run(extent), recovery.recordCount());
             segments.put(extent.number(), segment);
             // The last segment stays open and is filled further.
             if (current != null) {
@@ -234,7 +236,7 @@ final class SegmentStore {
             current = segment;
             nextNumber = extent.number() + 1;
         }
-        if (current != null && (manifest.isDamaged() || isInherited)) {
+        if (current != null && (manifest.isCorrupt() || isInherited)) {
             current.close();
             current = null;
         }
@@ -248,7 +250,7 @@ final class SegmentStore {
     }
 
     /** Passes the entries of the indexes on, while the journal is in use. */
-    void show(Manifest manifest, RecoveryStreams streams, FileWindow window) throws IOException {
+    void replayIndexes(Manifest manifest, RecoveryStreams streams, FileWindow window) throws IOException {
         for (Manifest.Extent extent : manifest.segments()) {
             Segment segment = segments.get(extent.number());
             if (segment != null) {
@@ -261,20 +263,20 @@ final class SegmentStore {
      * All segments in their whole length, because a damaged manifest may lack some. Copies that it never contained do no
      * harm: their originals are in the log.
      */
-    private List<Manifest.Extent> allOnDisk() throws IOException {
+    private List<Manifest.Extent> extentsOnDisk() throws IOException {
         List<Manifest.Extent> extents = new ArrayList<>();
         for (String name : storage.list()) {
-            if (name.startsWith(Segment.DATA)) {
-                long number = Long.parseLong(name.substring(Segment.DATA.length()), 16);
-                int dataEnd = end(storage.open(name));
-                int indexEnd = end(storage.open(Segment.indexName(number)));
+            if (name.startsWith(Segment.DATA_PREFIX)) {
+                long number = Long.parseLong(name.substring(Segment.DATA_PREFIX.length()), 16);
+                int dataEnd = endOffset(storage.open(name));
+                int indexEnd = endOffset(storage.open(Segment.indexName(number)));
                 extents.add(new Manifest.Extent(number, dataEnd, indexEnd));
             }
         }
         return extents;
     }
 
-    private static int end(LogFile file) throws IOException {
-        return (int) Math.min(file.size(), Positions.OFFSET_MAX);
+    private static int endOffset(LogFile file) throws IOException {
+        return (int) Math.min(file.size(), Positions.MAX_OFFSET);
     }
 }

@@ -16,7 +16,7 @@ final class StreamReplayTask {
     private final long stream;
     private final long end;
     private final RecoveryVisitor visitor;
-    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final CompletableFuture<Void> completion = new CompletableFuture<>();
 
     /** @param end the end of the log; the owner appends nothing behind it until this is done */
     StreamReplayTask(long stream, long end, RecoveryVisitor visitor) {
@@ -30,16 +30,16 @@ final class StreamReplayTask {
         return end;
     }
 
-    CompletionStage<Void> done() {
-        return done;
+    CompletionStage<Void> completion() {
+        return completion;
     }
 
     /** Reads the stream, in this thread. A failure goes to the owner, and the journal continues. */
-    void run(Manifest manifest, SegmentStore segments, Collection<WalFile> log, FileWindow window) {
-        done.completeAsync(
+    void run(Manifest manifest, SegmentStore segments, Collection<WalFile> logFiles, FileWindow window) {
+        completion.completeAsync(
                 () -> {
                     try {
-                        read(manifest, segments, log, window);
+                        read(manifest, segments, logFiles, window);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -48,14 +48,14 @@ final class StreamReplayTask {
                 Runnable::run);
     }
 
-    private void read(Manifest manifest, SegmentStore segments, Collection<WalFile> log, FileWindow window)
+    private void read(Manifest manifest, SegmentStore segments, Collection<WalFile> logFiles, FileWindow window)
             throws IOException {
         RecoveryStreams streams = new RecoveryStreams(visitor);
-        manifest.show(stream, streams);
-        segments.show(manifest, streams, window);
-        for (WalFile file : log) {
-            boolean isNeeded = !file.isComplete || file.streams.count(stream) > 0 || file.isDamaged;
-            if (isNeeded && file.sequence > manifest.released()) {
+        manifest.replay(stream, streams);
+        segments.replayIndexes(manifest, streams, window);
+        for (WalFile file : logFiles) {
+            boolean isNeeded = !file.isComplete || file.streams.count(stream) > 0 || file.isCorrupt;
+            if (isNeeded && file.sequence > manifest.reclaimedThrough()) {
                 read(file, streams, window);
             }
         }
@@ -63,14 +63,14 @@ final class StreamReplayTask {
 
     private void read(WalFile file, RecoveryStreams streams, FileWindow window) throws IOException {
         // The end of a file that is still being written belongs to the writing thread.
-        long until = file.isComplete ? Math.min(file.end, end) : end;
+        long limit = file.isComplete ? Math.min(file.end, end) : end;
         long position = file.start();
-        while (position < until) {
-            ByteBuffer payload = window.record(file.file, position);
+        while (position < limit) {
+            ByteBuffer payload = window.readRecord(file.file, position);
             if (payload == null) {
-                streams.damage(stream, position + 1, "records in " + file.file.name() + " are unreadable");
+                streams.reportCorruption(stream, position + 1, "records in " + file.file.name() + " are unreadable");
                 long base = Positions.inLog(file.sequence, 0);
-                long next = window.next(file.file, base, position + Long.BYTES - base, until - base);
+                long next = window.findNextRecord(file.file, base, position + Long.BYTES - base, limit - base);
                 if (next < 0) {
                     return;
                 }
@@ -78,10 +78,10 @@ final class StreamReplayTask {
                 continue;
             }
             long size = window.size();
-            if (window.stream() == stream && window.type() <= Journal.TYPE_MAX) {
-                streams.inLog(position, window, payload);
+            if (window.stream() == stream && window.type() <= Journal.MAX_TYPE) {
+                streams.onLogRecord(position, window, payload);
             } else if (window.stream() == stream && window.type() == RecordFraming.DROP) {
-                streams.drop(stream, position);
+                streams.onDropInLog(stream, position);
             }
             position += size;
         }

@@ -7,35 +7,35 @@ import java.util.Arrays;
  * plain arrays. It is updated for every record, so it remembers the slot of the last stream.
  */
 final class StreamTable {
-    private static final int CAPACITY_MIN = 16;
+    private static final int MIN_CAPACITY = 16;
 
-    private long[] streams = new long[CAPACITY_MIN];
-    private long[] lasts = new long[CAPACITY_MIN];
+    private long[] streams = new long[MIN_CAPACITY];
+    private long[] lastPositions = new long[MIN_CAPACITY];
     /** 0 means that the slot is free. */
-    private int[] counts = new int[CAPACITY_MIN];
+    private int[] counts = new int[MIN_CAPACITY];
 
     private int size;
-    private int recent;
+    private int lastUsedSlot;
 
-    /** Counts a record. {@link Journal#NOWHERE} as position leaves the last position unchanged. */
+    /** Counts a record. {@link Journal#NO_POSITION} as position leaves the last position unchanged. */
     void add(long stream, long position) {
-        int slot = recent;
+        int slot = lastUsedSlot;
         if (counts[slot] == 0 || streams[slot] != stream) {
             slot = slot(stream);
             if (counts[slot] == 0 && size >= streams.length / 2) {
                 grow();
                 slot = slot(stream);
             }
-            recent = slot;
+            lastUsedSlot = slot;
         }
         if (counts[slot] == 0) {
             size++;
             streams[slot] = stream;
-            lasts[slot] = Journal.NOWHERE;
+            lastPositions[slot] = Journal.NO_POSITION;
         }
         counts[slot]++;
-        if (position != Journal.NOWHERE) {
-            lasts[slot] = position;
+        if (position != Journal.NO_POSITION) {
+            lastPositions[slot] = position;
         }
     }
 
@@ -43,10 +43,10 @@ final class StreamTable {
         return counts[slot(stream)];
     }
 
-    /** The position of the owner's last record, or {@link Journal#NOWHERE}. */
-    long last(long stream) {
+    /** The position of the owner's last record, or {@link Journal#NO_POSITION}. */
+    long lastPosition(long stream) {
         int slot = slot(stream);
-        return counts[slot] == 0 ? Journal.NOWHERE : lasts[slot];
+        return counts[slot] == 0 ? Journal.NO_POSITION : lastPositions[slot];
     }
 
     /** The streams, in ascending order. */
@@ -64,8 +64,8 @@ final class StreamTable {
 
     private int slot(long stream) {
         int mask = streams.length - 1;
-        long spread = stream * 0x9E3779B97F4A7C15L;
-        int slot = (int) (spread >>> 32) & mask;
+        long hash = stream * 0x9E3779B97F4A7C15L;
+        int slot = (int) (hash >>> 32) & mask;
         while (counts[slot] != 0 && streams[slot] != stream) {
             slot = slot + 1 & mask;
         }
@@ -74,17 +74,17 @@ final class StreamTable {
 
     private void grow() {
         long[] oldStreams = streams;
-        long[] oldLasts = lasts;
+        long[] oldLastPositions = lastPositions;
         int[] oldCounts = counts;
         streams = new long[oldStreams.length * 2];
-        lasts = new long[streams.length];
+        lastPositions = new long[streams.length];
         counts = new int[streams.length];
-        for (int old = 0; old < oldStreams.length; old++) {
-            if (oldCounts[old] != 0) {
-                int slot = slot(oldStreams[old]);
-                streams[slot] = oldStreams[old];
-                lasts[slot] = oldLasts[old];
-                counts[slot] = oldCounts[old];
+        for (int oldSlot = 0; oldSlot < oldStreams.length; oldSlot++) {
+            if (oldCounts[oldSlot] != 0) {
+                int slot = slot(oldStreams[oldSlot]);
+                streams[slot] = oldStreams[oldSlot];
+                lastPositions[slot] = oldLastPositions[oldSlot];
+                counts[slot] = oldCounts[oldSlot];
             }
         }
     }

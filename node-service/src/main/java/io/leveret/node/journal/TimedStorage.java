@@ -8,11 +8,11 @@ import java.util.List;
 /** Files whose operations have a deadline. Nothing else changes: an operation still waits until the disk answers. */
 final class TimedStorage implements FileStorage {
     private final FileStorage storage;
-    private final DiskStallDetector deadline;
+    private final DiskStallDetector stallDetector;
 
-    TimedStorage(FileStorage storage, DiskStallDetector deadline) {
+    TimedStorage(FileStorage storage, DiskStallDetector stallDetector) {
         this.storage = storage;
-        this.deadline = deadline;
+        this.stallDetector = stallDetector;
     }
 
     @FunctionalInterface
@@ -25,8 +25,8 @@ final class TimedStorage implements FileStorage {
         void run() throws IOException;
     }
 
-    private <T, E extends Exception> T timed(String what, String file, Call<T, E> call) throws E {
-        DiskStallDetector.Operation operation = deadline.begin(what, file);
+    private <T, E extends Exception> T timed(String operationName, String file, Call<T, E> call) throws E {
+        DiskStallDetector.Operation operation = stallDetector.startOperation(operationName, file);
         try {
             return call.run();
         } finally {
@@ -45,10 +45,10 @@ final class TimedStorage implements FileStorage {
     }
 
     @Override
-    public void syncFolder() throws FsyncFailedException {
-        DiskStallDetector.Operation operation = deadline.begin("fsync", "the journal directory");
+    public void syncDirectory() throws FsyncFailedException {
+        DiskStallDetector.Operation operation = stallDetector.startOperation("fsync", "the journal directory");
         try {
-            storage.syncFolder();
+            storage.syncDirectory();
         } finally {
             operation.end();
         }
@@ -66,8 +66,8 @@ final class TimedStorage implements FileStorage {
             this.file = file;
         }
 
-        private void act(String what, Action action) throws IOException {
-            DiskStallDetector.Operation operation = deadline.begin(what, file.name());
+        private void runTimed(String operationName, Action action) throws IOException {
+            DiskStallDetector.Operation operation = stallDetector.startOperation(operationName, file.name());
             try {
                 action.run();
             } finally {
@@ -87,12 +87,12 @@ final class TimedStorage implements FileStorage {
 
         @Override
         public void write(ByteBuffer source, long offset) throws IOException {
-            act("write", () -> file.write(source, offset));
+            runTimed("write", () -> file.write(source, offset));
         }
 
         @Override
         public void force() throws IOException {
-            act("fsync", file::force);
+            runTimed("fsync", file::force);
         }
 
         @Override
@@ -102,17 +102,17 @@ final class TimedStorage implements FileStorage {
 
         @Override
         public void truncate(long size) throws IOException {
-            act("truncation", () -> file.truncate(size));
+            runTimed("truncation", () -> file.truncate(size));
         }
 
         @Override
         public void renameTo(String name) throws IOException {
-            act("rename", () -> file.renameTo(name));
+            runTimed("rename", () -> file.renameTo(name));
         }
 
         @Override
         public void delete() throws IOException {
-            act("deletion", file::delete);
+            runTimed("deletion", file::delete);
         }
     }
 }

@@ -20,28 +20,28 @@ import org.slf4j.LoggerFactory;
 public final class V1JournalConverter {
     private static final Logger LOG = LoggerFactory.getLogger(V1JournalConverter.class);
     private static final int VERSION = 1;
-    private static final int FILES_PER_LINE = 16;
+    private static final int PROGRESS_LOG_INTERVAL = 16;
 
     /** Changes what the owners of the streams have stored. The length stays. */
     public interface PayloadConverter {
         /** May change the payload of a record of the log. Returns its new type. */
-        int record(long stream, int type, ByteBuffer payload);
+        int convertRecord(long stream, int type, ByteBuffer payload);
 
         /** May change the state of a checkpoint. */
-        void checkpoint(long stream, ByteBuffer state);
+        void convertCheckpoint(long stream, ByteBuffer state);
     }
 
-    private final PayloadConverter content;
+    private final PayloadConverter converter;
     private final FileWindow window = FileWindow.withoutHeaderChecks();
-    private final CheckpointAppender pieces = new CheckpointAppender();
+    private final CheckpointAppender checkpointAppender = new CheckpointAppender();
 
-    public V1JournalConverter(PayloadConverter content) {
-        this.content = content;
+    public V1JournalConverter(PayloadConverter converter) {
+        this.converter = converter;
     }
 
     /** Whether the folder has a journal of version 1, and no file of another one. */
-    public static boolean isIn(Path folder) throws IOException {
-        Map<String, Integer> versions = JournalVersions.read(folder);
+    public static boolean existsIn(Path directory) throws IOException {
+        Map<String, Integer> versions = JournalVersions.read(directory);
         return Set.copyOf(versions.values()).equals(Set.of(VERSION));
     }
 
@@ -50,7 +50,7 @@ public final class V1JournalConverter {
         try (FileStorage source = new DiskStorage(from, 1);
                 FileStorage target = new DiskStorage(to, 1)) {
             List<String> names = source.list();
-            int done = 0;
+            int convertedCount = 0;
             for (String name : names) {
                 if (JournalVersions.magic(name) != 0) {
                     convert(source.open(name), target.open(name));
@@ -58,11 +58,11 @@ public final class V1JournalConverter {
                     // Its name keeps the sequence number from being used again.
                     target.open(name);
                 }
-                if (++done % FILES_PER_LINE == 0) {
-                    LOG.info("converted {} of {} files of the journal", done, names.size());
+                if (++convertedCount % PROGRESS_LOG_INTERVAL == 0) {
+                    LOG.info("converted {} of {} files of the journal", convertedCount, names.size());
                 }
             }
-            target.syncFolder();
+            target.syncDirectory();
         } catch (FsyncFailedException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -91,16 +91,18 @@ public final class V1JournalConverter {
         long offset = LogFileHeader.BYTES;
         FileAppender out = new FileAppender(to, base, offset);
         while (offset >= 0 && offset < size) {
-            ByteBuffer payload = window.record(from, base, offset, FileWindow.BYTES);
+            ByteBuffer payload = window.readRecord(from, base, offset, FileWindow.BYTES);
             if (payload == null) {
                 // A log file ends with the records of its earlier use. Marks are cheap to look for among those.
-                offset = isLog ? window.findMark(from, base, offset, size) : window.next(from, base, offset, size);
+                offset = isLog
+                        ? window.findMark(from, base, offset, size)
+                        : window.findNextRecord(from, base, offset, size);
                 out.skipTo(Math.max(offset, out.end()));
                 continue;
             }
             int type = window.type();
-            if (isLog && type <= Journal.TYPE_MAX) {
-                type = content.record(window.stream(), type, payload.slice());
+            if (isLog && type <= Journal.MAX_TYPE) {
+                type = converter.convertRecord(window.stream(), type, payload.slice());
             }
             offset += window.size();
             out.add(window.stream(), type, window.metaBytes(), payload);
@@ -114,9 +116,9 @@ public final class V1JournalConverter {
         long offset = LogFileHeader.BYTES;
         FileAppender out = new FileAppender(to, base, offset);
         while (offset >= 0 && offset < size) {
-            ByteBuffer payload = window.record(from, base, offset, FileWindow.BYTES);
+            ByteBuffer payload = window.readRecord(from, base, offset, FileWindow.BYTES);
             if (payload == null) {
-                offset = window.next(from, base, offset, size);
+                offset = window.findNextRecord(from, base, offset, size);
                 out.skipTo(out.end() + Long.BYTES);
             } else if (window.type() == RecordFraming.CHECKPOINT) {
                 offset += window.size();
@@ -133,17 +135,19 @@ public final class V1JournalConverter {
     private int copyCheckpoint(ByteBuffer head, LogFile from, long offset, FileAppender out)
             throws IOException, FsyncFailedException {
         long stream = window.stream();
-        long through = head.getLong();
-        long since = head.getLong();
+        long coveredEnd = head.getLong();
+        long minStamp = head.getLong();
         ByteBuffer state = ByteBuffer.allocate(head.getInt());
         from.read(state, offset);
         CRC32C crc = new CRC32C();
         crc.update(state.clear());
         if ((int) crc.getValue() == head.getInt()) {
-            content.checkpoint(stream, state.clear());
-            pieces.write(out, stream, through, since, sink -> sink.accept(state.clear()));
+            converter.convertCheckpoint(stream, state.clear());
+            checkpointAppender.write(out, stream, coveredEnd, minStamp, sink -> sink.accept(state.clear()));
         } else {
-            new Checkpoint(through, since, 0, 0, 0).withoutState(out.end()).write(out, stream);
+            new Checkpoint(coveredEnd, minStamp, 0, 0, 0)
+                    .withoutState(out.end())
+                    .write(out, stream);
         }
         return state.capacity();
     }

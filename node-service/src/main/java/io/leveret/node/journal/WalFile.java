@@ -15,7 +15,7 @@ final class WalFile {
 
     volatile boolean isComplete;
     /** A restart found unreadable records in it. */
-    boolean isDamaged;
+    boolean isCorrupt;
 
     WalFile(long sequence, LogFile file, StreamTable streams) {
         this.sequence = sequence;

@@ -30,14 +30,14 @@ final class WriteAheadLog {
     private final ConcurrentLinkedQueue<LogFile> spares = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Drop> drops = new ConcurrentLinkedQueue<>();
     private final GroupCounters counters;
-    private final int groupBytesMax;
+    private final int maxGroupBytes;
 
     private @Nullable WalFile current;
     /** The next file while it is being prepared. It is kept for another attempt after a failure. */
-    private @Nullable LogFile beginning;
+    private @Nullable LogFile nextFile;
 
     private List<Chunk> group = List.of();
-    private int groupWritten;
+    private int chunksWritten;
     /** Where the last mark of {@link #markEnd} is. */
     private long markedEnd;
 
@@ -46,7 +46,7 @@ final class WriteAheadLog {
     WriteAheadLog(FileStorage storage, AppendBuffer buffer, JournalSettings settings, GroupCounters counters) {
         this.storage = storage;
         this.buffer = buffer;
-        this.groupBytesMax = settings.groupBytesMax();
+        this.maxGroupBytes = settings.maxGroupBytes();
         this.counters = counters;
     }
 
@@ -54,14 +54,14 @@ final class WriteAheadLog {
      * Adds the files that recovery found, and begins a new file after them. Its header declares them durable. After a kill
      * their last records may be only in the page cache, so they are fsynced first.
      */
-    void start(List<WalFile> found, long sequence, long recoveredEnd) throws IOException {
-        found.forEach(each -> files.put(each.sequence, each));
+    void start(List<WalFile> recoveredFiles, long sequence, long recoveredEnd) throws IOException {
+        recoveredFiles.forEach(file -> files.put(file.sequence, file));
         durable = recoveredEnd;
         try {
-            for (WalFile each : found) {
-                force(each.file);
+            for (WalFile file : recoveredFiles) {
+                force(file.file);
             }
-            begin(sequence, recoveredEnd, recoveredEnd);
+            startFile(sequence, recoveredEnd, recoveredEnd);
         } catch (FsyncFailedException e) {
             throw new IOException(e);
         }
@@ -84,7 +84,7 @@ final class WriteAheadLog {
     }
 
     /** Whether a group remains from a failed attempt. */
-    boolean hasGroup() {
+    boolean hasPendingGroup() {
         return !group.isEmpty();
     }
 
@@ -98,30 +98,30 @@ final class WriteAheadLog {
      */
     boolean writeGroup() throws IOException, FsyncFailedException {
         if (group.isEmpty()) {
-            group = buffer.take(groupBytesMax);
-            groupWritten = 0;
+            group = buffer.takeGroup(maxGroupBytes);
+            chunksWritten = 0;
         }
         if (group.isEmpty()) {
             return false;
         }
         long bytes = 0;
         long start = counters.now();
-        while (groupWritten < group.size()) {
-            Chunk chunk = group.get(groupWritten);
-            bytes += chunk.used;
+        while (chunksWritten < group.size()) {
+            Chunk chunk = group.get(chunksWritten);
+            bytes += chunk.usedBytes;
             write(chunk);
-            groupWritten++;
+            chunksWritten++;
         }
-        long took = counters.now() - start;
+        long elapsed = counters.now() - start;
         long end = group.get(group.size() - 1).end();
-        buffer.written();
+        buffer.onGroupWritten();
         WalFile file = current;
         if (file != null) {
             force(file.file);
         }
         group = List.of();
         durable = end;
-        counters.group(bytes, took);
+        counters.recordGroup(bytes, elapsed);
         return true;
     }
 
@@ -150,39 +150,39 @@ final class WriteAheadLog {
 
     private void write(Chunk chunk) throws IOException, FsyncFailedException {
         WalFile file = current;
-        long sequence = Positions.file(chunk.position);
+        long sequence = Positions.fileNumber(chunk.position);
         if (file == null || file.sequence != sequence) {
             if (file != null) {
                 complete(file);
             }
-            file = begin(sequence, chunk.previousEnd, durable);
+            file = startFile(sequence, chunk.previousEnd, durable);
         }
         ByteBuffer bytes = chunk.bytes.duplicate();
         if (!chunk.isSealed) {
             seal(chunk, bytes, file.streams);
             chunk.isSealed = true;
         }
-        file.file.write(bytes.limit(chunk.used).position(0), Positions.offset(chunk.position));
+        file.file.write(bytes.limit(chunk.usedBytes).position(0), Positions.offset(chunk.position));
         file.end = chunk.end();
     }
 
     private void seal(Chunk chunk, ByteBuffer bytes, StreamTable streams) {
         bytes.putLong(RecordFraming.HEADER_BYTES, durable);
-        int at = 0;
-        while (at < chunk.used) {
-            long position = chunk.position + at;
-            int size = RecordFraming.aligned(RecordFraming.length(bytes, at));
-            int type = RecordFraming.type(bytes, at);
-            if (type <= Journal.TYPE_MAX) {
-                streams.add(RecordFraming.stream(bytes, at), position);
+        int offset = 0;
+        while (offset < chunk.usedBytes) {
+            long position = chunk.position + offset;
+            int size = RecordFraming.aligned(RecordFraming.length(bytes, offset));
+            int type = RecordFraming.type(bytes, offset);
+            if (type <= Journal.MAX_TYPE) {
+                streams.add(RecordFraming.stream(bytes, offset), position);
             } else if (type == RecordFraming.DROP) {
-                streams.add(RecordFraming.stream(bytes, at), Journal.NOWHERE);
-                drops.add(new Drop(RecordFraming.stream(bytes, at), position));
+                streams.add(RecordFraming.stream(bytes, offset), Journal.NO_POSITION);
+                drops.add(new Drop(RecordFraming.stream(bytes, offset), position));
             }
             bytes.clear();
-            RecordFraming.seal(bytes, at, position);
+            RecordFraming.seal(bytes, offset, position);
             bytes.clear();
-            at += size;
+            offset += size;
         }
     }
 
@@ -197,24 +197,25 @@ final class WriteAheadLog {
      * The header is fsynced before any record is written. So records behind an unreadable header prove that the header
      * is damaged.
      */
-    private WalFile begin(long sequence, long previousEnd, long durableNow) throws IOException, FsyncFailedException {
-        Positions.checkFile(sequence);
-        LogFile next = beginning;
+    private WalFile startFile(long sequence, long previousEnd, long durablePosition)
+            throws IOException, FsyncFailedException {
+        Positions.checkFileNumber(sequence);
+        LogFile next = nextFile;
         if (next == null) {
             LogFile spare = spares.poll();
             next = spare == null ? storage.open(WalFile.name(sequence)) : spare;
-            beginning = next;
+            nextFile = next;
         }
         if (!next.name().equals(WalFile.name(sequence))) {
             next.renameTo(WalFile.name(sequence));
         }
-        storage.syncFolder();
-        new LogFileHeader(LogFileHeader.LOG, sequence, previousEnd, durableNow).write(next);
+        storage.syncDirectory();
+        new LogFileHeader(LogFileHeader.LOG, sequence, previousEnd, durablePosition).write(next);
         force(next);
         WalFile file = new WalFile(sequence, next, new StreamTable());
         files.put(sequence, file);
         current = file;
-        beginning = null;
+        nextFile = null;
         return file;
     }
 
@@ -225,14 +226,14 @@ final class WriteAheadLog {
         } catch (IOException e) {
             throw new FsyncFailedException(file.name(), e);
         }
-        counters.fsynced(counters.now() - start);
+        counters.recordFsync(counters.now() - start);
     }
 
     /** The number of complete files, for the background and for statistics. */
-    int completeFiles() {
+    int completeFileCount() {
         int count = 0;
-        for (Map.Entry<Long, WalFile> each : files.entrySet()) {
-            if (each.getValue().isComplete) {
+        for (Map.Entry<Long, WalFile> entry : files.entrySet()) {
+            if (entry.getValue().isComplete) {
                 count++;
             }
         }

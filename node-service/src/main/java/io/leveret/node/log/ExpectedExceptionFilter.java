@@ -13,7 +13,7 @@ import org.slf4j.Marker;
  * errors of the same loggers stay. Any thread.
  */
 final class ExpectedExceptionFilter extends TurboFilter {
-    private static final List<ExpectedFailure> ALL = List.of(
+    private static final List<ExpectedFailure> EXPECTED_FAILURES = List.of(
             // The Raft leader has reached a node that is starting or stopping, and retries.
             new ExpectedFailure("org.apache.ratis.server", "ServerNotReadyException"),
             // The Raft leader has resent entries while the first attempt still ran. The second is refused, and retried.
@@ -30,7 +30,7 @@ final class ExpectedExceptionFilter extends TurboFilter {
                     "Resolving class java.lang.Illegal"));
 
     /** @param exception a part of its class name or message */
-    private record ExpectedFailure(String loggers, String exception) {}
+    private record ExpectedFailure(String loggerPrefix, String exception) {}
 
     @Override
     public FilterReply decide(
@@ -40,10 +40,10 @@ final class ExpectedExceptionFilter extends TurboFilter {
             @Nullable String format,
             Object @Nullable [] arguments,
             @Nullable Throwable thrown) {
-        Object last = arguments == null || arguments.length == 0 ? thrown : arguments[arguments.length - 1];
-        boolean isHidden = last instanceof Throwable failure
-                && ALL.stream()
-                        .anyMatch(each -> logger.getName().startsWith(each.loggers)
+        Object lastArgument = arguments == null || arguments.length == 0 ? thrown : arguments[arguments.length - 1];
+        boolean isHidden = lastArgument instanceof Throwable failure
+                && EXPECTED_FAILURES.stream()
+                        .anyMatch(each -> logger.getName().startsWith(each.loggerPrefix)
                                 && failure.toString().contains(each.exception))
                 && !logger.getLoggerContext().getLogger(Logger.ROOT_LOGGER_NAME).isDebugEnabled();
         return isHidden ? FilterReply.DENY : FilterReply.NEUTRAL;

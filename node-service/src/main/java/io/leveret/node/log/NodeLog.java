@@ -28,9 +28,10 @@ public final class NodeLog {
                     + " --- [%15.15t] %-40.40logger{39} : %replace(%m){'[\\p{Cc}\\p{Zl}\\p{Zp}]+','?'}%n"
                     + "%replace(%ex){'[\\p{Cc}\\p{Zl}\\p{Zp}&&[^\\n\\t]]|\\n(?!\\t|Caused by: |\\z)','?'}";
 
-    private static final List<String> WARNINGS_ONLY = List.of("org.apache", "org.springframework", "com.hazelcast");
+    private static final List<String> WARN_LEVEL_LOGGERS =
+            List.of("org.apache", "org.springframework", "com.hazelcast");
 
-    private static final List<String> ERRORS_ONLY = List.of(
+    private static final List<String> ERROR_LEVEL_LOGGERS = List.of(
             // These repeat at length that another node is down, which the node tells in one line.
             "org.apache.ratis.grpc.server.GrpcLogAppender",
             "org.apache.ratis.grpc.server.GrpcClientProtocolService",
@@ -43,9 +44,9 @@ public final class NodeLog {
             "com.hazelcast.spi.impl.operationexecutor.slowoperationdetector");
 
     /** About 5,000 lines. */
-    private static final int KEPT_CHARACTERS = 1 << 20;
+    private static final int MAX_RETAINED_CHARS = 1 << 20;
 
-    private static final RecentItems<String> LINES = new RecentItems<>(KEPT_CHARACTERS, String::length);
+    private static final RecentItems<String> RECENT_LINES = new RecentItems<>(MAX_RETAINED_CHARS, String::length);
 
     private NodeLog() {}
 
@@ -72,9 +73,9 @@ public final class NodeLog {
         encoder.start();
         root().addAppender(
                         file.isBlank()
-                                ? console(encoder)
+                                ? consoleAppender(encoder)
                                 : RotatedFile.open(Path.of(file).toAbsolutePath(), encoder));
-        root().addAppender(memory(encoder));
+        root().addAppender(memoryAppender(encoder));
     }
 
     /** Returns false when there is no such level. The talkative libraries never log more than warnings. */
@@ -84,18 +85,18 @@ public final class NodeLog {
             return false;
         }
         root().setLevel(level);
-        WARNINGS_ONLY.forEach(each -> logger(each).setLevel(stricter(level, Level.WARN)));
-        ERRORS_ONLY.forEach(each -> logger(each).setLevel(stricter(level, Level.ERROR)));
+        WARN_LEVEL_LOGGERS.forEach(each -> logger(each).setLevel(stricter(level, Level.WARN)));
+        ERROR_LEVEL_LOGGERS.forEach(each -> logger(each).setLevel(stricter(level, Level.ERROR)));
         return true;
     }
 
-    private static Level stricter(Level one, Level other) {
-        return one.isGreaterOrEqual(other) ? one : other;
+    private static Level stricter(Level first, Level second) {
+        return first.isGreaterOrEqual(second) ? first : second;
     }
 
     /** The last lines, without their line breaks. */
-    public static RecentItems<String> lines() {
-        return LINES;
+    public static RecentItems<String> recentLines() {
+        return RECENT_LINES;
     }
 
     /** The path of the file, or {@code <stdout>}. */
@@ -113,11 +114,11 @@ public final class NodeLog {
     }
 
     /** Drops all but errors until the result is closed. */
-    public static AutoCloseable errorsOnly() {
-        ThresholdFilter errors = new ThresholdFilter();
-        errors.setLevel("error");
-        errors.start();
-        root().iteratorForAppenders().forEachRemaining(each -> each.addFilter(errors));
+    public static AutoCloseable suppressNonErrors() {
+        ThresholdFilter errorFilter = new ThresholdFilter();
+        errorFilter.setLevel("error");
+        errorFilter.start();
+        root().iteratorForAppenders().forEachRemaining(each -> each.addFilter(errorFilter));
         return () -> root().iteratorForAppenders().forEachRemaining(Appender::clearAllFilters);
     }
 
@@ -129,7 +130,7 @@ public final class NodeLog {
         return (Logger) LoggerFactory.getLogger(name);
     }
 
-    private static Appender<ILoggingEvent> console(PatternLayoutEncoder encoder) {
+    private static Appender<ILoggingEvent> consoleAppender(PatternLayoutEncoder encoder) {
         ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
         console.setContext(encoder.getContext());
         console.setEncoder(encoder);
@@ -137,15 +138,15 @@ public final class NodeLog {
         return console;
     }
 
-    private static Appender<ILoggingEvent> memory(PatternLayoutEncoder encoder) {
-        Appender<ILoggingEvent> memory = new AppenderBase<>() {
+    private static Appender<ILoggingEvent> memoryAppender(PatternLayoutEncoder encoder) {
+        Appender<ILoggingEvent> appender = new AppenderBase<>() {
             @Override
             protected void append(ILoggingEvent event) {
-                encoder.getLayout().doLayout(event).lines().forEach(LINES::add);
+                encoder.getLayout().doLayout(event).lines().forEach(RECENT_LINES::add);
             }
         };
-        memory.setContext(encoder.getContext());
-        memory.start();
-        return memory;
+        appender.setContext(encoder.getContext());
+        appender.start();
+        return appender;
     }
 }

@@ -15,8 +15,8 @@ import java.nio.file.Path;
 final class RotatedFile extends RollingFileAppender<ILoggingEvent> {
     static final String NAME = "file";
 
-    private static final long BYTES_MAX = 100L << 20;
-    private static final int OLDER_FILES = 5;
+    private static final long MAX_BYTES = 100L << 20;
+    private static final int MAX_BACKUP_FILES = 5;
 
     private RotatedFile() {}
 
@@ -28,11 +28,11 @@ final class RotatedFile extends RollingFileAppender<ILoggingEvent> {
         file.setEncoder(encoder);
         file.setFile(path.toString());
         file.setRollingPolicy(new NumberedRollingPolicy(path.toString()));
-        SizeBasedTriggeringPolicy<ILoggingEvent> full = new SizeBasedTriggeringPolicy<>();
-        full.setContext(encoder.getContext());
-        full.setMaxFileSize(new FileSize(BYTES_MAX));
-        full.start();
-        file.setTriggeringPolicy(full);
+        SizeBasedTriggeringPolicy<ILoggingEvent> sizeTrigger = new SizeBasedTriggeringPolicy<>();
+        sizeTrigger.setContext(encoder.getContext());
+        sizeTrigger.setMaxFileSize(new FileSize(MAX_BYTES));
+        sizeTrigger.start();
+        file.setTriggeringPolicy(sizeTrigger);
         file.start();
         if (!file.isStarted()) {
             throw new IllegalArgumentException("LEVERET_LOG_FILE: cannot write " + path
@@ -56,10 +56,10 @@ final class RotatedFile extends RollingFileAppender<ILoggingEvent> {
 
         @Override
         public void rollover() {
-            for (int number = OLDER_FILES; number > 0; number--) {
-                File newer = new File(number == 1 ? path : path + "." + (number - 1));
-                if (newer.exists() && !newer.renameTo(new File(path + "." + number))) {
-                    throw new RolloverFailure(newer + " cannot be renamed");
+            for (int number = MAX_BACKUP_FILES; number > 0; number--) {
+                File source = new File(number == 1 ? path : path + "." + (number - 1));
+                if (source.exists() && !source.renameTo(new File(path + "." + number))) {
+                    throw new RolloverFailure(source + " cannot be renamed");
                 }
             }
         }

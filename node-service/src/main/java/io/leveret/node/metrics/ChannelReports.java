@@ -25,7 +25,7 @@ final class ChannelReports {
     }
 
     /** @param isDetailed whether to include the counts per exchange */
-    ChannelView view(ChannelStatistics channel, boolean isDetailed) {
+    ChannelView toView(ChannelStatistics channel, boolean isDetailed) {
         return new ChannelView(
                 channel.name(),
                 channel.number(),
@@ -44,7 +44,7 @@ final class ChannelReports {
                 channel.uncommitted(),
                 channel.uncommittedAcks(),
                 new ConnectionReference(channel.connectionName(), channel.peerHost(), channel.peerPort()),
-                ViewValues.time(channel.idleSinceMillis()),
+                ViewValues.formatTime(channel.idleSinceMillis()),
                 0,
                 channelStats(channel),
                 null,
@@ -52,38 +52,39 @@ final class ChannelReports {
     }
 
     private List<ChannelView.Publishing> publishes(ChannelStatistics channel) {
-        List<ChannelView.Publishing> list = new ArrayList<>();
-        for (ChannelStatistics.Exchange each : channel.exchanges()) {
+        List<ChannelView.Publishing> publishes = new ArrayList<>();
+        for (ChannelStatistics.Exchange exchange : channel.exchanges()) {
             Map<Counter, Count> counts = new EnumMap<>(Counter.class);
-            rates.count(counts, channel.name() + " to " + each.exchange(), Counter.PUBLISH, each.publishIn());
-            list.add(new ChannelView.Publishing(
-                    new ChannelView.ExchangeReference(each.exchange(), channel.vhost()), new MessageStats(counts)));
+            rates.recordMessageCounter(
+                    counts, channel.name() + " to " + exchange.exchange(), Counter.PUBLISH, exchange.publishIn());
+            publishes.add(new ChannelView.Publishing(
+                    new ChannelView.ExchangeReference(exchange.exchange(), channel.vhost()), new MessageStats(counts)));
         }
-        return list;
+        return publishes;
     }
 
     private MessageStats channelStats(ChannelStatistics channel) {
         ChannelStatistics.Counters counters = channel.counters();
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
         String id = channel.name();
-        rates.note(id, MetricHistory.UNACKED, channel.unacked());
-        rates.note(id, "messages_unconfirmed", channel.unconfirmed());
+        rates.recordForChart(id, MetricHistory.UNACKED, channel.unacked());
+        rates.recordForChart(id, "messages_unconfirmed", channel.unconfirmed());
         if (counters.published() > 0) {
-            rates.count(counts, id, Counter.PUBLISH, counters.published());
-            rates.count(counts, id, Counter.CONFIRM, counters.confirmed());
-            rates.count(counts, id, Counter.RETURN_UNROUTABLE, counters.returnedUnroutable());
-            rates.count(counts, id, Counter.DROP_UNROUTABLE, counters.droppedUnroutable());
+            rates.recordMessageCounter(counts, id, Counter.PUBLISH, counters.published());
+            rates.recordMessageCounter(counts, id, Counter.CONFIRM, counters.confirmed());
+            rates.recordMessageCounter(counts, id, Counter.RETURN_UNROUTABLE, counters.returnedUnroutable());
+            rates.recordMessageCounter(counts, id, Counter.DROP_UNROUTABLE, counters.droppedUnroutable());
         }
-        long given = counters.delivered() + counters.deliveredNoAck() + counters.got() + counters.gotNoAck();
-        if (given + counters.gotEmpty() > 0) {
-            rates.count(counts, id, Counter.ACK, counters.acked());
-            rates.count(counts, id, Counter.DELIVER, counters.delivered());
-            rates.count(counts, id, Counter.DELIVER_NO_ACK, counters.deliveredNoAck());
-            rates.count(counts, id, Counter.GET, counters.got());
-            rates.count(counts, id, Counter.GET_NO_ACK, counters.gotNoAck());
-            rates.count(counts, id, Counter.GET_EMPTY, counters.gotEmpty());
-            rates.count(counts, id, Counter.DELIVER_GET, given);
-            rates.count(counts, id, Counter.REDELIVER, counters.redelivered());
+        long totalDelivered = counters.delivered() + counters.deliveredNoAck() + counters.gets() + counters.getsNoAck();
+        if (totalDelivered + counters.emptyGets() > 0) {
+            rates.recordMessageCounter(counts, id, Counter.ACK, counters.acked());
+            rates.recordMessageCounter(counts, id, Counter.DELIVER, counters.delivered());
+            rates.recordMessageCounter(counts, id, Counter.DELIVER_NO_ACK, counters.deliveredNoAck());
+            rates.recordMessageCounter(counts, id, Counter.GET, counters.gets());
+            rates.recordMessageCounter(counts, id, Counter.GET_NO_ACK, counters.getsNoAck());
+            rates.recordMessageCounter(counts, id, Counter.GET_EMPTY, counters.emptyGets());
+            rates.recordMessageCounter(counts, id, Counter.DELIVER_GET, totalDelivered);
+            rates.recordMessageCounter(counts, id, Counter.REDELIVER, counters.redelivered());
         }
         return new MessageStats(counts);
     }
@@ -97,7 +98,7 @@ final class ChannelReports {
                                 new ConsumerView.QueueReference(
                                         consumer.queue().value(),
                                         consumer.queue().vhost().value()),
-                                reference(channel),
+                                channelReference(channel),
                                 !consumer.isNoAck(),
                                 consumer.isExclusive(),
                                 true,
@@ -108,7 +109,7 @@ final class ChannelReports {
                 .toList();
     }
 
-    private ConsumerView.ChannelReference reference(ChannelStatistics channel) {
+    private ConsumerView.ChannelReference channelReference(ChannelStatistics channel) {
         return new ConsumerView.ChannelReference(
                 channel.name(),
                 channel.number(),
@@ -125,9 +126,9 @@ final class ChannelReports {
         List<QueueTraffic.Deliveries> deliveries = new ArrayList<>();
         for (ChannelStatistics channel : channels) {
             if (channel.vhost().equals(queue.vhost().value())) {
-                channel.copies().stream()
-                        .filter(each -> each.queue().equals(queue.value()))
-                        .forEach(each -> incoming.add(incoming(channel, each)));
+                channel.queuePublishes().stream()
+                        .filter(publishes -> publishes.queue().equals(queue.value()))
+                        .forEach(publishes -> incoming.add(incoming(channel, publishes)));
                 channel.deliveries().stream()
                         .filter(each -> each.queue().equals(queue.value()))
                         .forEach(each -> deliveries.add(deliveries(channel, each)));
@@ -136,26 +137,31 @@ final class ChannelReports {
         return new QueueTraffic(incoming, deliveries);
     }
 
-    private ChannelView.Publishing incoming(ChannelStatistics channel, ChannelStatistics.QueuePublishes copies) {
+    private ChannelView.Publishing incoming(
+            ChannelStatistics channel, ChannelStatistics.QueuePublishes queuePublishes) {
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
-        String id = channel.name() + " by " + copies.exchange() + " to " + copies.queue();
-        rates.count(counts, id, Counter.PUBLISH, copies.count());
+        String id = channel.name() + " by " + queuePublishes.exchange() + " to " + queuePublishes.queue();
+        rates.recordMessageCounter(counts, id, Counter.PUBLISH, queuePublishes.count());
         return new ChannelView.Publishing(
-                new ChannelView.ExchangeReference(copies.exchange(), channel.vhost()), new MessageStats(counts));
+                new ChannelView.ExchangeReference(queuePublishes.exchange(), channel.vhost()),
+                new MessageStats(counts));
     }
 
-    private QueueTraffic.Deliveries deliveries(ChannelStatistics channel, ChannelStatistics.Deliveries taken) {
+    private QueueTraffic.Deliveries deliveries(ChannelStatistics channel, ChannelStatistics.Deliveries deliveryCounts) {
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
-        String id = channel.name() + " from " + taken.queue();
-        long given = taken.delivered() + taken.deliveredNoAck() + taken.got() + taken.gotNoAck();
-        rates.count(counts, id, Counter.ACK, taken.acked());
-        rates.count(counts, id, Counter.DELIVER, taken.delivered());
-        rates.count(counts, id, Counter.DELIVER_NO_ACK, taken.deliveredNoAck());
-        rates.count(counts, id, Counter.GET, taken.got());
-        rates.count(counts, id, Counter.GET_NO_ACK, taken.gotNoAck());
-        rates.count(counts, id, Counter.GET_EMPTY, taken.gotEmpty());
-        rates.count(counts, id, Counter.REDELIVER, taken.redelivered());
-        rates.count(counts, id, Counter.DELIVER_GET, given);
-        return new QueueTraffic.Deliveries(reference(channel), new MessageStats(counts));
+        String id = channel.name() + " from " + deliveryCounts.queue();
+        long totalDelivered = deliveryCounts.delivered()
+                + deliveryCounts.deliveredNoAck()
+                + deliveryCounts.gets()
+                + deliveryCounts.getsNoAck();
+        rates.recordMessageCounter(counts, id, Counter.ACK, deliveryCounts.acked());
+        rates.recordMessageCounter(counts, id, Counter.DELIVER, deliveryCounts.delivered());
+        rates.recordMessageCounter(counts, id, Counter.DELIVER_NO_ACK, deliveryCounts.deliveredNoAck());
+        rates.recordMessageCounter(counts, id, Counter.GET, deliveryCounts.gets());
+        rates.recordMessageCounter(counts, id, Counter.GET_NO_ACK, deliveryCounts.getsNoAck());
+        rates.recordMessageCounter(counts, id, Counter.GET_EMPTY, deliveryCounts.emptyGets());
+        rates.recordMessageCounter(counts, id, Counter.REDELIVER, deliveryCounts.redelivered());
+        rates.recordMessageCounter(counts, id, Counter.DELIVER_GET, totalDelivered);
+        return new QueueTraffic.Deliveries(channelReference(channel), new MessageStats(counts));
     }
 }

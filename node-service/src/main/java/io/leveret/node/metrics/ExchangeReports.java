@@ -24,17 +24,17 @@ final class ExchangeReports {
     }
 
     List<ExchangeReport> reports(List<ChannelStatistics> channels) {
-        Map<ExchangeName, PublishCounts> sums = new HashMap<>(connections.publishedBefore());
+        Map<ExchangeName, PublishCounts> sums = new HashMap<>(connections.exchangeTotals());
         for (ChannelStatistics channel : channels) {
             VhostName vhost = new VhostName(channel.vhost());
-            for (ChannelStatistics.Exchange each : channel.exchanges()) {
+            for (ChannelStatistics.Exchange exchange : channel.exchanges()) {
                 sums.merge(
-                        new ExchangeName(vhost, each.exchange()),
-                        new PublishCounts(each.publishIn(), each.publishOut()),
+                        new ExchangeName(vhost, exchange.exchange()),
+                        new PublishCounts(exchange.publishIn(), exchange.publishOut()),
                         PublishCounts::plus);
             }
         }
-        rates.note(MetricHistory.EXCHANGES, MetricHistory.EXCHANGES, sums.size());
+        rates.recordForChart(MetricHistory.EXCHANGES, MetricHistory.EXCHANGES, sums.size());
         return sums.entrySet().stream()
                 .map(entry -> report(entry.getKey(), entry.getValue()))
                 .toList();
@@ -42,13 +42,13 @@ final class ExchangeReports {
 
     private ExchangeReport report(ExchangeName exchange, PublishCounts published) {
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
-        String id = id(exchange);
-        rates.count(counts, id, Counter.PUBLISH_IN, published.publishIn());
-        rates.count(counts, id, Counter.PUBLISH_OUT, published.publishOut());
+        String id = metricId(exchange);
+        rates.recordMessageCounter(counts, id, Counter.PUBLISH_IN, published.publishIn());
+        rates.recordMessageCounter(counts, id, Counter.PUBLISH_OUT, published.publishOut());
         return new ExchangeReport(exchange.vhost().value(), exchange.value(), new MessageStats(counts));
     }
 
-    static String id(ExchangeName exchange) {
+    static String metricId(ExchangeName exchange) {
         return "exchange " + exchange;
     }
 }

@@ -30,63 +30,64 @@ public final class LocalStatistics {
             new NamedFeature("x-consistent-hash", "Consistent Hashing Exchange", true),
             new NamedFeature("x-delayed-message", "Delayed Message Exchange.", true));
 
-    private final NodeInfo facts;
+    private final NodeInfo nodeInfo;
     private final ConnectionRegistry connections;
     private final QueueDirectory queues;
     private final QueueChurn queueChurn;
     private final NodeClock clock;
     private final BooleanSupplier isPaused;
     private final Rates rates;
-    private final QueueReportCache recentQueues;
+    private final QueueReportCache reportCache;
 
     public LocalStatistics(
-            NodeInfo facts,
+            NodeInfo nodeInfo,
             ConnectionRegistry connections,
             QueueDirectory queues,
             QueueChurn queueChurn,
             NodeClock clock,
             BooleanSupplier isPaused) {
-        this.facts = facts;
+        this.nodeInfo = nodeInfo;
         this.connections = connections;
         this.queues = queues;
         this.queueChurn = queueChurn;
         this.clock = clock;
         this.isPaused = isPaused;
         this.rates = new Rates(clock);
-        this.recentQueues = new QueueReportCache(clock);
+        this.reportCache = new QueueReportCache(clock);
     }
 
     /**
      * A report with the requested parts.
      *
-     * @param led the queues that this node leads, of the requested ones
-     * @param owners ids of connections; the report names those that are open here
-     * @param single the queue whose traffic is wanted
+     * @param ledQueues the queues that this node leads, of the requested ones
+     * @param ownerIds ids of connections; the report names those that are open here
+     * @param trafficQueue the queue whose traffic is wanted
      * @param windows the figures whose earlier values are wanted
      */
     public CompletionStage<NodeReport> report(
-            Set<Part> parts,
-            Collection<QueueName> led,
-            Set<String> owners,
-            @Nullable QueueName single,
+            Set<Part> sections,
+            Collection<QueueName> ledQueues,
+            Set<String> ownerIds,
+            @Nullable QueueName trafficQueue,
             Map<Window.Figures, Window> windows) {
-        return new NodeReportBuilder(facts, connections, queues, queueChurn, clock, isPaused, rates.with(windows))
-                .with(parts, led, owners, single);
+        return new NodeReportBuilder(
+                        nodeInfo, connections, queues, queueChurn, clock, isPaused, rates.withWindows(windows))
+                .build(sections, ledQueues, ownerIds, trafficQueue);
     }
 
     /** Forgets all rates and earlier values. Totals stay, because monitoring computes its own rates from them. */
-    public void forgetPast() {
-        rates.forgetPast();
+    public void resetHistory() {
+        rates.resetHistory();
     }
 
     /** The name, limits and alarms of this node. */
-    public NodeInfo facts() {
-        return facts;
+    public NodeInfo nodeInfo() {
+        return nodeInfo;
     }
 
     /** The last reading of all queues. */
-    public QueueReportCache recentQueues() {
-        return recentQueues;
+    public QueueReportCache queueReportCache() {
+        return reportCache;
     }
 
     /**
@@ -94,13 +95,13 @@ public final class LocalStatistics {
      *
      * @param vhost counts only for a queue and an exchange
      */
-    public MetricHistory past(MetricHistoryView.Kind kind, String vhost, String name, Window window) {
-        String object = switch (kind) {
-            case QUEUE -> QueueReports.id(QueueName.of(vhost, name));
-            case EXCHANGE -> ExchangeReports.id(ExchangeName.of(vhost, name));
+    public MetricHistory history(MetricHistoryView.Kind kind, String vhost, String name, Window window) {
+        String objectId = switch (kind) {
+            case QUEUE -> QueueReports.metricId(QueueName.of(vhost, name));
+            case EXCHANGE -> ExchangeReports.metricId(ExchangeName.of(vhost, name));
             case CONNECTION, CHANNEL, NODE -> name;
         };
-        return rates.past(kind, object, window);
+        return rates.history(kind, objectId, window);
     }
 
     /** The counts of created and deleted queues. */
@@ -110,11 +111,11 @@ public final class LocalStatistics {
 
     /** The time since the broker started. */
     public Duration uptime() {
-        return Duration.ofNanos(clock.nanoTime() - facts.startedNanos());
+        return Duration.ofNanos(clock.nanoTime() - nodeInfo.startedNanos());
     }
 
     /** The part of the last readings in which no message of the queue waited for a consumer, from 0 to 1. */
     public double consumerCapacity(QueueName name, QueueStatistics queue) {
-        return new QueueReports(rates).capacity(QueueReports.id(name), queue);
+        return new QueueReports(rates).consumerCapacity(QueueReports.metricId(name), queue);
     }
 }

@@ -18,82 +18,83 @@ public final class MetricHistory {
     static final String EXCHANGES = "exchanges";
 
     /** Figures whose first readings are closer than this were first read together. */
-    private static final long TOGETHER_MILLIS = 1_000;
+    private static final long SAME_SAMPLE_TOLERANCE_MILLIS = 1_000;
 
-    private final MetricSampleStore readings;
-    private final String object;
+    private final MetricSampleStore sampleStore;
+    private final String objectId;
     private final long now;
-    private final long step;
-    private final int steps;
+    private final long stepMillis;
+    private final int stepCount;
     /** Counters of messages are kept from their first message on. This figure tells how long they were 0 before. */
-    private final MetricSampleStore.@Nullable Sample companion;
+    private final MetricSampleStore.@Nullable Sample referenceSample;
 
-    MetricHistory(MetricSampleStore readings, MetricHistoryView.Kind kind, String object, Window window) {
-        this.readings = readings;
-        this.object = object;
-        this.now = readings.nowMillis();
-        this.step = TimeUnit.SECONDS.toMillis(window.everySeconds());
-        this.steps = window.ageSeconds() / window.everySeconds();
-        MetricSampleStore.Sample found = kind == MetricHistoryView.Kind.EXCHANGE
-                ? readings.last(EXCHANGES, EXCHANGES)
-                : readings.last(object, UNACKED);
-        this.companion = found != null && readings.isCompleteSince(Math.max(found.firstMillis(), now - steps * step))
-                ? found
+    MetricHistory(MetricSampleStore sampleStore, MetricHistoryView.Kind kind, String objectId, Window window) {
+        this.sampleStore = sampleStore;
+        this.objectId = objectId;
+        this.now = sampleStore.nowMillis();
+        this.stepMillis = TimeUnit.SECONDS.toMillis(window.everySeconds());
+        this.stepCount = window.ageSeconds() / window.everySeconds();
+        MetricSampleStore.Sample candidate = kind == MetricHistoryView.Kind.EXCHANGE
+                ? sampleStore.latest(EXCHANGES, EXCHANGES)
+                : sampleStore.latest(objectId, UNACKED);
+        this.referenceSample = candidate != null
+                        && sampleStore.isCompleteSince(Math.max(candidate.firstMillis(), now - stepCount * stepMillis))
+                ? candidate
                 : null;
     }
 
     /** The value of a figure at the end of each step. */
-    public List<@Nullable Double> levels(String figure) {
-        MetricSampleStore.Sample reading = readings.last(object, figure);
-        if (reading == null) {
-            return unknown();
+    public List<@Nullable Double> gaugeValues(String metric) {
+        MetricSampleStore.Sample sample = sampleStore.latest(objectId, metric);
+        if (sample == null) {
+            return emptySteps();
         }
-        return reading.past(series -> {
-            series.watch(now);
-            return each(Math.max(reading.firstMillis(), series.forgottenUntil()), reading.lastMillis(), (from, to) ->
-                    (double) series.at(to));
+        return sample.readHistory(series -> {
+            series.markWatched(now);
+            return mapSteps(Math.max(sample.firstMillis(), series.retainedSince()), sample.lastMillis(), (from, to) ->
+                    (double) series.valueAt(to));
         });
     }
 
     /** The growth of a counter per second, in each step. */
     public List<@Nullable Double> rates(String counter) {
-        MetricSampleStore.Sample reading = readings.last(object, counter);
-        if (reading == null) {
-            return companion == null
-                    ? unknown()
-                    : each(companion.firstMillis(), companion.lastMillis(), (from, to) -> 0);
+        MetricSampleStore.Sample sample = sampleStore.latest(objectId, counter);
+        if (sample == null) {
+            return referenceSample == null
+                    ? emptySteps()
+                    : mapSteps(referenceSample.firstMillis(), referenceSample.lastMillis(), (from, to) -> 0);
         }
-        long first = reading.firstMillis();
-        long since = companion != null && companion.firstMillis() < first - TOGETHER_MILLIS
-                ? companion.firstMillis()
+        long first = sample.firstMillis();
+        long since = referenceSample != null && referenceSample.firstMillis() < first - SAME_SAMPLE_TOLERANCE_MILLIS
+                ? referenceSample.firstMillis()
                 : first;
-        return reading.past(series -> {
-            series.watch(now);
-            return each(Math.max(since, series.forgottenUntil()), reading.lastMillis(), (from, to) -> {
-                double growth = Math.max(0, series.interpolated(to) - series.interpolated(from));
+        return sample.readHistory(series -> {
+            series.markWatched(now);
+            return mapSteps(Math.max(since, series.retainedSince()), sample.lastMillis(), (from, to) -> {
+                double increase = Math.max(0, series.interpolate(to) - series.interpolate(from));
                 // Nobody knows when the first messages came, so they count for their whole step.
-                return growth * TimeUnit.SECONDS.toMillis(1) / (from < first ? step : to - from);
+                return increase * TimeUnit.SECONDS.toMillis(1) / (from < first ? stepMillis : to - from);
             });
         });
     }
 
-    private List<@Nullable Double> unknown() {
-        return each(now, now, (from, to) -> 0);
+    private List<@Nullable Double> emptySteps() {
+        return mapSteps(now, now, (from, to) -> 0);
     }
 
     /** Measures the part of each step that lies between two times. */
-    private List<@Nullable Double> each(long since, long until, IntervalFunction measure) {
+    private List<@Nullable Double> mapSteps(long since, long until, IntervalFunction function) {
         List<@Nullable Double> values = new ArrayList<>();
-        for (long start = now - steps * step; start < now; start += step) {
+        for (long start = now - stepCount * stepMillis; start < now; start += stepMillis) {
             long from = Math.max(start, since);
-            long to = Math.min(start + step, until);
-            values.add(from < to ? Double.valueOf(measure.between(from, to)) : null);
+            long to = Math.min(start + stepMillis, until);
+            values.add(from < to ? Double.valueOf(function.apply(from, to)) : null);
         }
         return values;
     }
 
     /** Gives a span of time its value. */
     private interface IntervalFunction {
-        double between(long from, long to);
+        double apply(long from, long to);
     }
 }

@@ -13,13 +13,13 @@ import java.util.function.Supplier;
  * @param optionalPlugins those that are enabled
  * @param isMemoryLow the memory alarm
  * @param isDiskLow the disk alarm
- * @param isDiskHanging whether the disk does not answer
+ * @param isDiskStalled whether the disk does not answer
  * @param bodyBytes the bodies of messages that queues have in memory
  */
 public record NodeInfo(
         String node,
         String version,
-        Path data,
+        Path dataDirectory,
         List<String> logFiles,
         List<String> optionalPlugins,
         int netTickSeconds,
@@ -28,7 +28,7 @@ public record NodeInfo(
         LongSupplier memoryUsedBytes,
         LongSupplier memoryLimitBytes,
         BooleanSupplier isDiskLow,
-        BooleanSupplier isDiskHanging,
+        BooleanSupplier isDiskStalled,
         LongSupplier diskFreeBytes,
         LongSupplier diskLowBytes,
         LongSupplier bodyBytes,

@@ -47,8 +47,8 @@ public record NodeReport(
         @Nullable LinkReport links) {
 
     /** The same report with these queues, and with what is wrong with the node's copies of queues. */
-    public NodeReport withQueues(List<QueueReport> led, List<QueueFault> found) {
-        return with(led, found.isEmpty() ? null : found, setAside, links);
+    public NodeReport withQueues(List<QueueReport> ledQueues, List<QueueFault> queueFaults) {
+        return with(ledQueues, queueFaults.isEmpty() ? null : queueFaults, setAside, links);
     }
 
     /** The same report with the messages that the node has set aside. */
@@ -61,13 +61,13 @@ public record NodeReport(
     }
 
     private NodeReport with(
-            @Nullable List<QueueReport> led,
-            @Nullable List<QueueFault> found,
+            @Nullable List<QueueReport> ledQueues,
+            @Nullable List<QueueFault> queueFaults,
             @Nullable SetAsideSummary summary,
             @Nullable LinkReport linkReport) {
         return new NodeReport(
                 node,
-                led,
+                ledQueues,
                 owners,
                 connections,
                 channels,
@@ -81,7 +81,7 @@ public record NodeReport(
                 version,
                 isPaused,
                 totals,
-                found,
+                queueFaults,
                 summary,
                 linkReport);
     }

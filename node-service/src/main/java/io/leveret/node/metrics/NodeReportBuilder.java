@@ -29,84 +29,93 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects a {@link NodeReport}. The owner of each figure reads it, so reports are asynchronous. Any thread. */
 final class NodeReportBuilder {
-    private final NodeInfo facts;
+    private final NodeInfo nodeInfo;
     private final ConnectionRegistry connections;
     private final QueueDirectory queues;
     private final BooleanSupplier isPaused;
     private final Rates rates;
-    private final ProcessStatistics process;
+    private final ProcessStatistics processStatistics;
     private final QueueChurn queueChurn;
     private final QueueReports queueReports;
     private final ChannelReports channelReports;
-    private final ExchangeReports exchanges;
+    private final ExchangeReports exchangeReports;
 
     NodeReportBuilder(
-            NodeInfo facts,
+            NodeInfo nodeInfo,
             ConnectionRegistry connections,
             QueueDirectory queues,
             QueueChurn queueChurn,
             NodeClock clock,
             BooleanSupplier isPaused,
             Rates rates) {
-        this.facts = facts;
+        this.nodeInfo = nodeInfo;
         this.connections = connections;
         this.queues = queues;
         this.isPaused = isPaused;
         this.rates = rates;
         this.queueChurn = queueChurn;
         this.queueReports = new QueueReports(rates);
-        this.channelReports = new ChannelReports(facts.node(), rates);
-        this.exchanges = new ExchangeReports(connections, rates);
-        this.process = new ProcessStatistics(facts, clock, rates);
+        this.channelReports = new ChannelReports(nodeInfo.node(), rates);
+        this.exchangeReports = new ExchangeReports(connections, rates);
+        this.processStatistics = new ProcessStatistics(nodeInfo, clock, rates);
     }
 
     /**
      * The report with the requested parts.
      *
-     * @param led the queues that this node leads, of the requested ones
-     * @param owners ids of connections; the report names those that are open here
-     * @param single the queue whose traffic is wanted
+     * @param ledQueues the queues that this node leads, of the requested ones
+     * @param ownerIds ids of connections; the report names those that are open here
+     * @param trafficQueue the queue whose traffic is wanted
      */
-    CompletionStage<NodeReport> with(
-            Set<Part> parts, Collection<QueueName> led, Set<String> owners, @Nullable QueueName single) {
+    CompletionStage<NodeReport> build(
+            Set<Part> sections,
+            Collection<QueueName> ledQueues,
+            Set<String> ownerIds,
+            @Nullable QueueName trafficQueue) {
         CompletionStage<@Nullable List<QueueReport>> queueReports =
-                parts.contains(Part.QUEUES) ? queueReports(led) : none();
-        CompletionStage<@Nullable List<ConnectionStatistics>> open =
-                parts.contains(Part.CONNECTIONS) ? connections.connections().thenApply(list -> list) : none();
+                sections.contains(Part.QUEUES) ? queueReports(ledQueues) : completedWithNull();
+        CompletionStage<@Nullable List<ConnectionStatistics>> openConnections = sections.contains(Part.CONNECTIONS)
+                ? connections.connections().thenApply(list -> list)
+                : completedWithNull();
         CompletionStage<@Nullable List<ChannelStatistics>> channels =
-                parts.contains(Part.CHANNELS) || parts.contains(Part.EXCHANGES)
+                sections.contains(Part.CHANNELS) || sections.contains(Part.EXCHANGES)
                         ? connections.channels().thenApply(list -> list)
-                        : none();
+                        : completedWithNull();
         return queueReports
-                .thenCombine(open, PartialReport::new)
+                .thenCombine(openConnections, PartialReport::new)
                 .thenCombine(
                         channels,
-                        (gathered, list) -> new NodeReport(
-                                facts.node(),
-                                gathered.queues,
-                                references(connections.owners(owners)),
-                                gathered.connections == null
+                        (partial, list) -> new NodeReport(
+                                nodeInfo.node(),
+                                partial.queues,
+                                references(connections.findByOwnerIds(ownerIds)),
+                                partial.connections == null
                                         ? null
-                                        : gathered.connections.stream()
-                                                .map(this::connection)
+                                        : partial.connections.stream()
+                                                .map(this::toConnectionView)
                                                 .toList(),
-                                list == null || !parts.contains(Part.CHANNELS)
-                                        ? null
-                                        : list.stream()
-                                                .map(each -> channelReports.view(each, parts.contains(Part.DETAILS)))
-                                                .toList(),
-                                list == null || !parts.contains(Part.CHANNELS)
+                                list == null || !sections.contains(Part.CHANNELS)
                                         ? null
                                         : list.stream()
-                                                .flatMap(each -> channelReports.consumers(each).stream())
+                                                .map(statistics -> channelReports.toView(
+                                                        statistics, sections.contains(Part.DETAILS)))
                                                 .toList(),
-                                list == null || single == null ? null : channelReports.traffic(list, single),
-                                parts.contains(Part.NODE) ? process.now(connections.size()) : null,
-                                parts.contains(Part.NODE) ? churn() : null,
-                                parts.contains(Part.NODE) ? process.counters() : null,
-                                parts.contains(Part.NODE) ? process.memory() : null,
-                                parts.contains(Part.EXCHANGES) && list != null ? exchanges.reports(list) : null,
-                                facts.version(),
+                                list == null || !sections.contains(Part.CHANNELS)
+                                        ? null
+                                        : list.stream()
+                                                .flatMap(statistics -> channelReports.consumers(statistics).stream())
+                                                .toList(),
+                                list == null || trafficQueue == null
+                                        ? null
+                                        : channelReports.traffic(list, trafficQueue),
+                                sections.contains(Part.NODE) ? processStatistics.snapshot(connections.size()) : null,
+                                sections.contains(Part.NODE) ? churn() : null,
+                                sections.contains(Part.NODE) ? processStatistics.counters() : null,
+                                sections.contains(Part.NODE) ? processStatistics.memory() : null,
+                                sections.contains(Part.EXCHANGES) && list != null
+                                        ? exchangeReports.reports(list)
+                                        : null,
+                                nodeInfo.version(),
                                 isPaused.getAsBoolean(),
                                 null,
                                 null,
@@ -115,13 +124,13 @@ final class NodeReportBuilder {
     }
 
     private static @Nullable Map<String, ConnectionReference> references(
-            Map<String, ConnectionRegistry.ConnectionInfo> named) {
-        if (named.isEmpty()) {
+            Map<String, ConnectionRegistry.ConnectionInfo> connectionsById) {
+        if (connectionsById.isEmpty()) {
             return null;
         }
         Map<String, ConnectionReference> references = new HashMap<>();
-        named.forEach((id, each) ->
-                references.put(id, new ConnectionReference(each.name(), each.peerHost(), each.peerPort())));
+        connectionsById.forEach((id, connection) -> references.put(
+                id, new ConnectionReference(connection.name(), connection.peerHost(), connection.peerPort())));
         return references;
     }
 
@@ -129,7 +138,7 @@ final class NodeReportBuilder {
     private record PartialReport(
             @Nullable List<QueueReport> queues, @Nullable List<ConnectionStatistics> connections) {}
 
-    private static <T> CompletionStage<@Nullable T> none() {
+    private static <T> CompletionStage<@Nullable T> completedWithNull() {
         return CompletableFuture.completedFuture(null);
     }
 
@@ -143,34 +152,34 @@ final class NodeReportBuilder {
         counts.put("queue_created", queueChurn.created());
         counts.put("queue_declared", queueChurn.declared());
         counts.put("queue_deleted", queueChurn.deleted());
-        return rates.counters(facts.node(), counts);
+        return rates.recordNodeCounters(nodeInfo.node(), counts);
     }
 
-    private CompletionStage<@Nullable List<QueueReport>> queueReports(Collection<QueueName> led) {
-        List<CompletableFuture<@Nullable QueueReport>> asked = new ArrayList<>();
-        for (QueueName name : led) {
+    private CompletionStage<@Nullable List<QueueReport>> queueReports(Collection<QueueName> ledQueues) {
+        List<CompletableFuture<@Nullable QueueReport>> futures = new ArrayList<>();
+        for (QueueName name : ledQueues) {
             QueueHandle handle = queues.find(name);
             if (handle != null) {
-                asked.add(handle.statistics()
+                futures.add(handle.statistics()
                         .thenApply(statistics -> statistics == null ? null : queueReports.report(name, statistics))
                         // A queue that loses its leader at this moment has no statistics.
-                        .exceptionally(fault -> null)
+                        .exceptionally(failure -> null)
                         .toCompletableFuture());
             }
         }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .thenApply(nothing -> asked.stream()
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .thenApply(ignored -> futures.stream()
                         .map(CompletableFuture::join)
                         .filter(Objects::nonNull)
                         .toList());
     }
 
-    private ConnectionView connection(ConnectionStatistics connection) {
+    private ConnectionView toConnectionView(ConnectionStatistics connection) {
         String id = connection.name();
         TlsSession tls = connection.tls();
         return new ConnectionView(
                 id,
-                facts.node(),
+                nodeInfo.node(),
                 connection.vhost(),
                 connection.user(),
                 connection.user(),
@@ -187,9 +196,9 @@ final class NodeReportBuilder {
                 tls == null ? "" : tls.keyExchange(),
                 tls == null ? "" : tls.cipher(),
                 tls == null ? "" : tls.hash(),
-                ofPeer(tls, TlsSession.Peer::subject),
-                ofPeer(tls, TlsSession.Peer::issuer),
-                ofPeer(tls, TlsSession.Peer::validity),
+                peerAttribute(tls, TlsSession.Peer::subject),
+                peerAttribute(tls, TlsSession.Peer::issuer),
+                peerAttribute(tls, TlsSession.Peer::validity),
                 connection.channels(),
                 connection.channelMax(),
                 connection.frameMax(),
@@ -198,20 +207,21 @@ final class NodeReportBuilder {
                 ViewValues.withoutNulls(connection.clientProperties()),
                 connection.userProvidedName(),
                 connection.receivedBytes(),
-                rates.counter(Window.Figures.DATA_RATES, id, "recv_oct", connection.receivedBytes()),
+                rates.recordCounter(Window.Figures.DATA_RATES, id, "recv_oct", connection.receivedBytes()),
                 connection.receivedFrames(),
                 connection.sentBytes(),
-                rates.counter(Window.Figures.DATA_RATES, id, "send_oct", connection.sentBytes()),
+                rates.recordCounter(Window.Figures.DATA_RATES, id, "send_oct", connection.sentBytes()),
                 connection.sentFrames(),
                 connection.sendPendingBytes(),
-                connection.publishing().memoryBytes(),
-                connection.publishing().state());
+                connection.memoryUsage().memoryBytes(),
+                connection.memoryUsage().state());
     }
 
-    private static @Nullable String ofPeer(@Nullable TlsSession tls, Function<TlsSession.Peer, String> part) {
+    private static @Nullable String peerAttribute(
+            @Nullable TlsSession tls, Function<TlsSession.Peer, String> attribute) {
         if (tls == null) {
             return "";
         }
-        return tls.peer() == null ? null : part.apply(tls.peer());
+        return tls.peer() == null ? null : attribute.apply(tls.peer());
     }
 }

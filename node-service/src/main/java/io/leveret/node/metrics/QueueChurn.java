@@ -12,34 +12,34 @@ import org.jspecify.annotations.Nullable;
 /** Counts the queues that were created and deleted while this node led them, since its start. Any thread. */
 public final class QueueChurn implements MetadataListener {
     private final NodeName self;
-    private final LongSupplier declares;
+    private final LongSupplier declarationCount;
     private final LongAdder created = new LongAdder();
     private final LongAdder deleted = new LongAdder();
 
-    /** @param declares number of times that clients of this node declared a queue */
-    public QueueChurn(NodeName self, LongSupplier declares) {
+    /** @param declarationCount number of times that clients of this node declared a queue */
+    public QueueChurn(NodeName self, LongSupplier declarationCount) {
         this.self = self;
-        this.declares = declares;
+        this.declarationCount = declarationCount;
     }
 
     @Override
-    public void changed(ClusterDelta delta, ClusterImage image) {
+    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         for (ClusterDelta.PlacementChange change : delta.placements()) {
-            if (change.before() == null && isOurs(change.after())) {
+            if (change.before() == null && isLedLocally(change.after())) {
                 created.increment();
-            } else if (change.after() == null && isOurs(change.before())) {
+            } else if (change.after() == null && isLedLocally(change.before())) {
                 deleted.increment();
             }
         }
     }
 
-    private boolean isOurs(@Nullable QueuePlacement placement) {
+    private boolean isLedLocally(@Nullable QueuePlacement placement) {
         return placement != null && placement.isLedBy(self);
     }
 
     /** How often clients of this node declared a queue, new or not. */
     public long declared() {
-        return declares.getAsLong();
+        return declarationCount.getAsLong();
     }
 
     /** Queues that were created with their leader here. */

@@ -16,40 +16,40 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueReportCache {
     /** So many queues are read in a few milliseconds, and their figures are always fresh. */
-    static final int FEW = 1_000;
+    static final int CACHING_THRESHOLD = 1_000;
 
     /** One reading of the admin may be late or missing. */
-    static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+    static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final NodeClock clock;
-    private volatile @Nullable CacheEntry last;
+    private volatile @Nullable CacheEntry cached;
 
     QueueReportCache(NodeClock clock) {
         this.clock = clock;
     }
 
-    private record CacheEntry(long atNanos, List<QueueReport> queues) {}
+    private record CacheEntry(long timestampNanos, List<QueueReport> queues) {}
 
     /** Keeps those that add something to a sum, and the first of each vhost, so that it has a sum. */
-    public void keep(List<QueueReport> all) {
-        if (all.size() <= FEW) {
-            last = null;
+    public void update(List<QueueReport> reports) {
+        if (reports.size() <= CACHING_THRESHOLD) {
+            cached = null;
             return;
         }
         Set<String> vhosts = new HashSet<>();
-        List<QueueReport> kept = new ArrayList<>();
-        for (QueueReport queue : all) {
+        List<QueueReport> retained = new ArrayList<>();
+        for (QueueReport queue : reports) {
             if (vhosts.add(queue.vhost()) || isUsed(queue)) {
-                kept.add(queue);
+                retained.add(queue);
             }
         }
-        last = new CacheEntry(clock.nanoTime(), List.copyOf(kept));
+        cached = new CacheEntry(clock.nanoTime(), List.copyOf(retained));
     }
 
     /** What was kept; null when the queues must be read. */
     public @Nullable List<QueueReport> get() {
-        CacheEntry known = last;
-        return known == null || clock.nanoTime() - known.atNanos() > AGE_NANOS_MAX ? null : known.queues();
+        CacheEntry entry = cached;
+        return entry == null || clock.nanoTime() - entry.timestampNanos() > MAX_AGE_NANOS ? null : entry.queues();
     }
 
     private static boolean isUsed(QueueReport queue) {

@@ -22,14 +22,14 @@ final class QueueReports {
     }
 
     QueueReport report(QueueName name, QueueStatistics queue) {
-        String id = id(name);
+        String id = metricId(name);
         List<ConsumerStatistics> consumers = queue.consumers();
         return new QueueReport(
                 name.vhost().value(),
                 name.value(),
-                figures(id, queue),
-                queueStats(id, queue),
-                ViewValues.time(queue.idleSinceMillis()),
+                queueMetrics(id, queue),
+                messageStats(id, queue),
+                ViewValues.formatTime(queue.idleSinceMillis()),
                 consumers.stream()
                         .filter(ConsumerStatistics::isActive)
                         .map(ConsumerStatistics::consumerId)
@@ -46,29 +46,29 @@ final class QueueReports {
                 queue.headTimestamp());
     }
 
-    static String id(QueueName name) {
+    static String metricId(QueueName name) {
         return name.vhost() + "/" + name.value();
     }
 
-    double capacity(String id, QueueStatistics queue) {
-        return queue.consumers().isEmpty() ? 0 : rates.average(id, "served", queue.isServed() ? 1 : 0);
+    double consumerCapacity(String id, QueueStatistics queue) {
+        return queue.consumers().isEmpty() ? 0 : rates.recordAverage(id, "served", queue.consumersKeepUp() ? 1 : 0);
     }
 
-    private QueueFigures figures(String id, QueueStatistics queue) {
+    private QueueFigures queueMetrics(String id, QueueStatistics queue) {
         long messages = queue.ready() + queue.unacked();
         long bytes = queue.readyBytes() + queue.unackedBytes();
         // Nobody counts which bodies in memory belong to unacked messages, so they count for ready messages first.
         long readyInMemory = Math.min(queue.ready(), queue.messagesInMemory());
-        double capacity = capacity(id, queue);
+        double capacity = consumerCapacity(id, queue);
         return new QueueFigures(
                 messages,
-                rates.gauge(Window.Figures.LENGTHS, id, "messages", messages),
+                rates.recordGauge(Window.Figures.LENGTHS, id, "messages", messages),
                 queue.ready(),
-                rates.gauge(Window.Figures.LENGTHS, id, "messages_ready", queue.ready()),
+                rates.recordGauge(Window.Figures.LENGTHS, id, "messages_ready", queue.ready()),
                 queue.unacked(),
-                rates.gauge(Window.Figures.LENGTHS, id, "messages_unacknowledged", queue.unacked()),
+                rates.recordGauge(Window.Figures.LENGTHS, id, "messages_unacknowledged", queue.unacked()),
                 queue.persistentMessages(),
-                queue.deadLettering() == 0 ? null : queue.deadLettering(),
+                queue.pendingDeadLetters() == 0 ? null : queue.pendingDeadLetters(),
                 queue.messagesInMemory(),
                 readyInMemory,
                 queue.messagesInMemory() - readyInMemory,
@@ -85,21 +85,21 @@ final class QueueReports {
                 queue.bytesInMemory());
     }
 
-    private MessageStats queueStats(String id, QueueStatistics queue) {
+    private MessageStats messageStats(String id, QueueStatistics queue) {
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
         if (queue.published() > 0) {
-            rates.count(counts, id, Counter.PUBLISH, queue.published());
+            rates.recordMessageCounter(counts, id, Counter.PUBLISH, queue.published());
         }
-        long given = queue.delivered() + queue.deliveredNoAck() + queue.got() + queue.gotNoAck();
-        if (given > 0) {
-            rates.count(counts, id, Counter.ACK, queue.acked());
-            rates.count(counts, id, Counter.DELIVER, queue.delivered());
-            rates.count(counts, id, Counter.DELIVER_NO_ACK, queue.deliveredNoAck());
-            rates.count(counts, id, Counter.GET, queue.got());
-            rates.count(counts, id, Counter.GET_NO_ACK, queue.gotNoAck());
-            rates.count(counts, id, Counter.GET_EMPTY, 0);
-            rates.count(counts, id, Counter.DELIVER_GET, given);
-            rates.count(counts, id, Counter.REDELIVER, queue.redelivered());
+        long totalDelivered = queue.delivered() + queue.deliveredNoAck() + queue.gets() + queue.getsNoAck();
+        if (totalDelivered > 0) {
+            rates.recordMessageCounter(counts, id, Counter.ACK, queue.acked());
+            rates.recordMessageCounter(counts, id, Counter.DELIVER, queue.delivered());
+            rates.recordMessageCounter(counts, id, Counter.DELIVER_NO_ACK, queue.deliveredNoAck());
+            rates.recordMessageCounter(counts, id, Counter.GET, queue.gets());
+            rates.recordMessageCounter(counts, id, Counter.GET_NO_ACK, queue.getsNoAck());
+            rates.recordMessageCounter(counts, id, Counter.GET_EMPTY, 0);
+            rates.recordMessageCounter(counts, id, Counter.DELIVER_GET, totalDelivered);
+            rates.recordMessageCounter(counts, id, Counter.REDELIVER, queue.redelivered());
         }
         return new MessageStats(counts);
     }

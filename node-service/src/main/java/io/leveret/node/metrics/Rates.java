@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives each figure its rate, and the earlier values that a client asked for. Any thread. */
 final class Rates {
-    private final MetricSampleStore readings;
+    private final MetricSampleStore sampleStore;
     private final NodeClock clock;
     private final Map<Window.Figures, Window> windows;
 
@@ -26,77 +26,79 @@ final class Rates {
         this(new MetricSampleStore(clock), clock, Map.of());
     }
 
-    Rates(MetricSampleStore readings, NodeClock clock, Map<Window.Figures, Window> windows) {
-        this.readings = readings;
+    Rates(MetricSampleStore sampleStore, NodeClock clock, Map<Window.Figures, Window> windows) {
+        this.sampleStore = sampleStore;
         this.clock = clock;
         this.windows = windows;
     }
 
-    void forgetPast() {
-        readings.forgetPast();
+    void resetHistory() {
+        sampleStore.resetHistory();
     }
 
     /** The same rates, with samples for these figures. */
-    Rates with(Map<Window.Figures, Window> wanted) {
-        return wanted.isEmpty() ? this : new Rates(readings, clock, wanted);
+    Rates withWindows(Map<Window.Figures, Window> requestedWindows) {
+        return requestedWindows.isEmpty() ? this : new Rates(sampleStore, clock, requestedWindows);
     }
 
-    private @Nullable Samples samples(Window.Figures figures, LongUnaryOperator past) {
-        Window window = windows.get(figures);
+    private @Nullable Samples samples(Window.Figures group, LongUnaryOperator valueAgo) {
+        Window window = windows.get(group);
         if (window == null) {
             return null;
         }
-        long everyMillis = TimeUnit.SECONDS.toMillis(window.everySeconds());
+        long intervalMillis = TimeUnit.SECONDS.toMillis(window.everySeconds());
         long now = clock.currentTimeMillis();
-        long newest = now - Math.floorMod(now, everyMillis);
+        long newest = now - Math.floorMod(now, intervalMillis);
         List<Long> values = new ArrayList<>();
-        for (long at = newest; newest - at <= TimeUnit.SECONDS.toMillis(window.ageSeconds()); at -= everyMillis) {
-            values.add(past.applyAsLong(TimeUnit.MILLISECONDS.toNanos(now - at)));
+        for (long sampleTime = newest;
+                newest - sampleTime <= TimeUnit.SECONDS.toMillis(window.ageSeconds());
+                sampleTime -= intervalMillis) {
+            values.add(valueAgo.applyAsLong(TimeUnit.MILLISECONDS.toNanos(now - sampleTime)));
         }
-        return new Samples(newest, everyMillis, values);
+        return new Samples(newest, intervalMillis, values);
     }
 
     /** For a figure that only grows. A lower value belongs to a new object of the same name. */
-    Rate counter(Window.Figures figures, String object, String counter, long value) {
-        MetricSampleStore.Sample reading = readings.read(object, counter, value, true);
-        return new Rate(reading.perSecond(), samples(figures, reading::valueAgo));
+    Rate recordCounter(Window.Figures group, String objectId, String counter, long value) {
+        MetricSampleStore.Sample sample = sampleStore.read(objectId, counter, value, true);
+        return new Rate(sample.perSecond(), samples(group, sample::valueAgo));
     }
 
     /** For a figure that can fall. */
-    Rate gauge(Window.Figures figures, String object, String figure, long value) {
-        MetricSampleStore.Sample reading = readings.read(object, figure, value, false);
-        return new Rate(reading.perSecond(), samples(figures, reading::valueAgo));
+    Rate recordGauge(Window.Figures group, String objectId, String metric, long value) {
+        MetricSampleStore.Sample sample = sampleStore.read(objectId, metric, value, false);
+        return new Rate(sample.perSecond(), samples(group, sample::valueAgo));
     }
 
     /** Records a figure that can fall, and that only charts show. */
-    void note(String object, String figure, long value) {
-        readings.read(object, figure, value, false);
+    void recordForChart(String objectId, String metric, long value) {
+        sampleStore.read(objectId, metric, value, false);
     }
 
     /** The earlier values of one object. */
-    MetricHistory past(MetricHistoryView.Kind kind, String object, Window window) {
-        return new MetricHistory(readings, kind, object, window);
+    MetricHistory history(MetricHistoryView.Kind kind, String objectId, Window window) {
+        return new MetricHistory(sampleStore, kind, objectId, window);
     }
 
     /** The average of the last readings of a figure between 0 and 1. */
-    double average(String object, String figure, long value) {
-        return readings.average(object, figure, value);
+    double recordAverage(String objectId, String metric, long value) {
+        return sampleStore.recordAverage(objectId, metric, value);
     }
 
     /** Records a counter of messages and adds it to the counters of its object. */
-    void count(Map<Counter, Count> counts, String object, Counter counter, long total) {
+    void recordMessageCounter(Map<Counter, Count> counts, String objectId, Counter counter, long total) {
         // Most counters of most objects stay at 0, and would take a third of the room for figures.
-        Rate rate = total == 0 && readings.last(object, counter.word()) == null
-                ? new Rate(0, samples(Window.Figures.MESSAGE_RATES, ago -> 0))
-                : counter(Window.Figures.MESSAGE_RATES, object, counter.word(), total);
+        Rate rate = total == 0 && sampleStore.latest(objectId, counter.word()) == null
+                ? new Rate(0, samples(Window.Figures.MESSAGE_RATES, ageNanos -> 0))
+                : recordCounter(Window.Figures.MESSAGE_RATES, objectId, counter.word(), total);
         counts.put(counter, new Count(total, rate));
     }
 
     /** Records counters of a node by name. */
-    CounterSet counters(String node, Map<String, Long> totals) {
+    CounterSet recordNodeCounters(String node, Map<String, Long> totals) {
         Map<String, Count> counts = new LinkedHashMap<>();
         totals.forEach((name, total) ->
-                counts.put(name, new Count(total, counter(Window.Figures.NODES, node, name, total))));
+                counts.put(name, new Count(total, recordCounter(Window.Figures.NODES, node, name, total))));
         return new CounterSet(counts);
     }
 }

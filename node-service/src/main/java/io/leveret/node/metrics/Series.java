@@ -8,25 +8,25 @@ import java.util.Arrays;
  */
 final class Series {
     /** Room for ten minutes with a change every five seconds, and for 50 older minutes. */
-    static final int CHANGES_MAX = 192;
+    static final int MAX_POINTS = 192;
 
     private static final long RECENT_MILLIS = 600_000;
-    private static final long KEPT_MILLIS = 3_600_000;
-    private static final long FINE_MILLIS = 10_000;
-    private static final long COARSE_MILLIS = 60_000;
-    private static final int FIRST_ROOM = 4;
-    private static final long[] NONE = {};
+    private static final long RETENTION_MILLIS = 3_600_000;
+    private static final long FINE_RESOLUTION_MILLIS = 10_000;
+    private static final long COARSE_RESOLUTION_MILLIS = 60_000;
+    private static final int INITIAL_CAPACITY = 4;
+    private static final long[] EMPTY = {};
 
-    private long before;
-    private long forgottenUntil;
+    private long initialValue;
+    private long retainedSince;
     private long watchedUntil;
-    private long[] times = NONE;
-    private long[] values = NONE;
+    private long[] times = EMPTY;
+    private long[] values = EMPTY;
     private int size;
 
     /** What a series does with its memory when it is full. */
     enum GrowthPolicy {
-        /** Takes more, up to {@link #CHANGES_MAX}. */
+        /** Takes more, up to {@link #MAX_POINTS}. */
         GROW,
         /** Forgets its oldest changes. */
         KEEP,
@@ -34,23 +34,23 @@ final class Series {
         SHRINK
     }
 
-    /** @param before the value until the first change */
-    Series(long before) {
-        this.before = before;
+    /** @param initialValue the value until the first change */
+    Series(long initialValue) {
+        this.initialValue = initialValue;
     }
 
     /** The number of changes for which memory is taken. */
-    int room() {
+    int capacity() {
         return times.length;
     }
 
     /** Values before this time are not known any more. */
-    long forgottenUntil() {
-        return forgottenUntil;
+    long retainedSince() {
+        return retainedSince;
     }
 
     /** Notes that somebody looks at a chart of the series. */
-    void watch(long now) {
+    void markWatched(long now) {
         watchedUntil = now + RECENT_MILLIS;
     }
 
@@ -61,92 +61,92 @@ final class Series {
     /**
      * Adds a value, if it differs from the last one.
      *
-     * @param lastRead when the figure still had the last value
+     * @param previousSampleTime when the figure still had the last value
      */
-    void add(long lastRead, long now, long value, GrowthPolicy room) {
-        long last = size == 0 ? before : values[size - 1];
+    void add(long previousSampleTime, long now, long value, GrowthPolicy policy) {
+        long last = size == 0 ? initialValue : values[size - 1];
         if (value == last) {
             return;
         }
-        if (lastRead < now && (size == 0 || times[size - 1] < lastRead)) {
+        if (previousSampleTime < now && (size == 0 || times[size - 1] < previousSampleTime)) {
             // Marks the end of a quiet time, so that a burst is not spread over it.
-            append(lastRead, last, room);
+            append(previousSampleTime, last, policy);
         }
-        append(now, value, room);
+        append(now, value, policy);
     }
 
-    private void append(long time, long value, GrowthPolicy room) {
+    private void append(long time, long value, GrowthPolicy policy) {
         if (size == times.length) {
-            makeRoom(time, room);
+            makeRoom(time, policy);
         }
         if (times.length == 0) {
-            before = value;
-            forgottenUntil = time;
+            initialValue = value;
+            retainedSince = time;
         } else {
             times[size] = time;
             values[size++] = value;
         }
     }
 
-    private void makeRoom(long now, GrowthPolicy room) {
-        thin(now);
-        if (room == GrowthPolicy.SHRINK && times.length > FIRST_ROOM) {
-            int half = Math.max(FIRST_ROOM, times.length / 2);
-            forget(size - half + 1);
+    private void makeRoom(long now, GrowthPolicy policy) {
+        downsample(now);
+        if (policy == GrowthPolicy.SHRINK && times.length > INITIAL_CAPACITY) {
+            int half = Math.max(INITIAL_CAPACITY, times.length / 2);
+            dropOldest(size - half + 1);
             resize(half);
-        } else if (size == times.length && room == GrowthPolicy.GROW && size < CHANGES_MAX) {
-            resize(Math.min(CHANGES_MAX, Math.max(FIRST_ROOM, 2 * size)));
+        } else if (size == times.length && policy == GrowthPolicy.GROW && size < MAX_POINTS) {
+            resize(Math.min(MAX_POINTS, Math.max(INITIAL_CAPACITY, 2 * size)));
         } else if (size == times.length) {
-            forget(size / FIRST_ROOM);
+            dropOldest(size / INITIAL_CAPACITY);
         }
     }
 
     /** Drops changes that are too old, and those whose neighbours are close enough to each other. */
-    private void thin(long now) {
-        forget(index(now - KEPT_MILLIS));
-        int kept = 0;
+    private void downsample(long now) {
+        dropOldest(floorIndex(now - RETENTION_MILLIS));
+        int retainedCount = 0;
         for (int i = 0; i < size; i++) {
-            long gap = now - times[i] > RECENT_MILLIS ? COARSE_MILLIS : FINE_MILLIS;
-            if (i == 0 || i == size - 1 || times[i + 1] - times[kept - 1] >= gap) {
-                times[kept] = times[i];
-                values[kept++] = values[i];
+            long resolution = now - times[i] > RECENT_MILLIS ? COARSE_RESOLUTION_MILLIS : FINE_RESOLUTION_MILLIS;
+            if (i == 0 || i == size - 1 || times[i + 1] - times[retainedCount - 1] >= resolution) {
+                times[retainedCount] = times[i];
+                values[retainedCount++] = values[i];
             }
         }
-        size = kept;
+        size = retainedCount;
     }
 
-    private void forget(int oldest) {
-        if (oldest > 0) {
-            before = values[oldest - 1];
-            forgottenUntil = times[oldest];
-            size -= oldest;
-            System.arraycopy(times, oldest, times, 0, size);
-            System.arraycopy(values, oldest, values, 0, size);
+    private void dropOldest(int count) {
+        if (count > 0) {
+            initialValue = values[count - 1];
+            retainedSince = times[count];
+            size -= count;
+            System.arraycopy(times, count, times, 0, size);
+            System.arraycopy(values, count, values, 0, size);
         }
     }
 
-    private void resize(int room) {
-        times = Arrays.copyOf(times, room);
-        values = Arrays.copyOf(values, room);
+    private void resize(int capacity) {
+        times = Arrays.copyOf(times, capacity);
+        values = Arrays.copyOf(values, capacity);
     }
 
     /** The value that was last read at this time. What is older than the memory counts as the oldest value known. */
-    long at(long time) {
-        int i = index(time);
-        return i < 0 ? before : values[i];
+    long valueAt(long time) {
+        int i = floorIndex(time);
+        return i < 0 ? initialValue : values[i];
     }
 
-    /** The value on a straight line between two readings. With {@link #at}, a steady rate would seem to jump. */
-    double interpolated(long time) {
-        int i = index(time);
+    /** The value on a straight line between two readings. With {@link #valueAt}, a steady rate would seem to jump. */
+    double interpolate(long time) {
+        int i = floorIndex(time);
         if (i < 0 || i == size - 1) {
-            return (double) at(time);
+            return (double) valueAt(time);
         }
         return values[i] + (double) (values[i + 1] - values[i]) * (time - times[i]) / (times[i + 1] - times[i]);
     }
 
     /** The last change up to this time; -1 when there is none. */
-    private int index(long time) {
+    private int floorIndex(long time) {
         int found = Arrays.binarySearch(times, 0, size, time);
         return found >= 0 ? found : -found - 2;
     }

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Values in the form that the views of the HTTP API have them. */
 final class ViewValues {
-    private static final DateTimeFormatter TIMES =
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS+00:00").withZone(ZoneOffset.UTC);
 
     private ViewValues() {}
 
-    static String time(long epochMillis) {
-        return TIMES.format(Instant.ofEpochMilli(epochMillis));
+    static String formatTime(long epochMillis) {
+        return TIMESTAMP_FORMAT.format(Instant.ofEpochMilli(epochMillis));
     }
 
     static Map<String, Object> withoutNulls(Map<String, @Nullable Object> properties) {

@@ -15,12 +15,12 @@ public final class BatchedShare {
         this.stepBytes = stepBytes;
     }
 
-    /** The underlying share. Bytes that the caller takes from it must be reported to {@link #onTaken}. */
+    /** The underlying share. Bytes that the caller takes from it must be reported to {@link #onAcquired}. */
     public MessagePool.Share share() {
         return share;
     }
 
-    public void onTaken(long bytes) {
+    public void onAcquired(long bytes) {
         reservedBytes += bytes;
     }
 
@@ -34,13 +34,13 @@ public final class BatchedShare {
     }
 
     public void resize(long bytes) {
-        long growth = bytes - reservedBytes;
-        if (growth >= stepBytes) {
+        long delta = bytes - reservedBytes;
+        if (delta >= stepBytes) {
             reservedBytes = bytes;
-            share.take(growth);
-        } else if (-growth >= stepBytes || (bytes == 0 && growth != 0)) {
+            share.forceAcquire(delta);
+        } else if (-delta >= stepBytes || (bytes == 0 && delta != 0)) {
             reservedBytes = bytes;
-            share.release(-growth);
+            share.release(-delta);
         }
     }
 }

@@ -11,37 +11,37 @@ import java.util.function.Consumer;
  * ends, because there may be thousands of owners. Any thread may submit tasks. Those that submit must bound how many wait.
  */
 public final class BlockingThread implements Executor, AutoCloseable {
-    private final ThreadPoolExecutor thread;
-    private final Consumer<Throwable> broken;
+    private final ThreadPoolExecutor pool;
+    private final Consumer<Throwable> errorHandler;
 
     /**
      * @param name part of the thread's name
-     * @param broken told on this thread when a task has thrown; further tasks run
+     * @param errorHandler told on this thread when a task has thrown; further tasks run
      */
-    public BlockingThread(String name, Consumer<Throwable> broken) {
-        this.broken = broken;
-        this.thread = new ThreadPoolExecutor(
+    public BlockingThread(String name, Consumer<Throwable> errorHandler) {
+        this.errorHandler = errorHandler;
+        this.pool = new ThreadPoolExecutor(
                 1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new NamedThreadFactory(name));
-        thread.allowCoreThreadTimeOut(true);
+        pool.allowCoreThreadTimeOut(true);
         // A task that comes after the end is dropped.
-        thread.setRejectedExecutionHandler((task, executor) -> {});
+        pool.setRejectedExecutionHandler((task, executor) -> {});
     }
 
     @Override
     public void execute(Runnable task) {
-        thread.execute(() -> run(task));
+        pool.execute(() -> run(task));
     }
 
     private void run(Runnable task) {
-        Throwable fault = FaultIsolation.faultOf(task);
-        if (fault != null) {
-            broken.accept(fault);
+        Throwable failure = FaultIsolation.runCatching(task);
+        if (failure != null) {
+            errorHandler.accept(failure);
         }
     }
 
     /** Accepts no more tasks. Those that wait still run. Does not wait for them. */
     @Override
     public void close() {
-        thread.shutdown();
+        pool.shutdown();
     }
 }

@@ -9,21 +9,21 @@ import org.slf4j.LoggerFactory;
 public final class CloseStack implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CloseStack.class);
 
-    private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
     /** Returns the part. */
-    public synchronized <T extends AutoCloseable> T add(T part) {
-        parts.push(part);
-        return part;
+    public synchronized <T extends AutoCloseable> T add(T resource) {
+        resources.push(resource);
+        return resource;
     }
 
     /** Closes what was added since the last call. */
     @Override
     @SuppressWarnings("IllegalCatch") // one part that fails to close must not keep the others open
     public synchronized void close() {
-        while (!parts.isEmpty()) {
+        while (!resources.isEmpty()) {
             try {
-                parts.pop().close();
+                resources.pop().close();
             } catch (Exception e) {
                 LOG.warn("failed to close a component during shutdown", e);
             }

@@ -7,23 +7,23 @@ import java.util.concurrent.TimeUnit;
 
 /** Ends a blocking call from outside, where a library has a timeout only for each read. Any thread. Bound: one per blocked thread. */
 public final class Deadline implements AutoCloseable {
-    private static final ScheduledThreadPoolExecutor TIMER = timer();
+    private static final ScheduledThreadPoolExecutor TIMER = createTimer();
 
     private final Future<?> expiry;
-    private volatile boolean hasPassed;
+    private volatile boolean isExpired;
 
     /** @param abort runs on a thread that all deadlines share, unless this is closed in time */
-    public Deadline(Duration time, Runnable abort) {
+    public Deadline(Duration timeout, Runnable abort) {
         expiry = TIMER.schedule(
                 () -> {
-                    hasPassed = true;
+                    isExpired = true;
                     abort.run();
                 },
-                time.toNanos(),
+                timeout.toNanos(),
                 TimeUnit.NANOSECONDS);
     }
 
-    private static ScheduledThreadPoolExecutor timer() {
+    private static ScheduledThreadPoolExecutor createTimer() {
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, new NamedThreadFactory("deadlines"));
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(1, TimeUnit.MINUTES);
@@ -31,8 +31,8 @@ public final class Deadline implements AutoCloseable {
         return timer;
     }
 
-    public boolean hasPassed() {
-        return hasPassed;
+    public boolean isExpired() {
+        return isExpired;
     }
 
     @Override

@@ -10,25 +10,26 @@ import java.lang.management.ManagementFactory;
  * than half of it. Any thread.
  */
 public final class DirectMemory {
-    private static final BufferPoolMXBean USED = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-            .filter(pool -> pool.getName().equals("direct"))
-            .findFirst()
-            .orElseThrow();
-    private static final long BYTES_MAX = bytesMax();
+    private static final BufferPoolMXBean DIRECT_POOL =
+            ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                    .filter(pool -> pool.getName().equals("direct"))
+                    .findFirst()
+                    .orElseThrow();
+    private static final long MAX_BYTES = readMaxBytes();
 
     private DirectMemory() {}
 
-    private static long bytesMax() {
+    private static long readMaxBytes() {
         String option = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                 .getVMOption("MaxDirectMemorySize")
                 .getValue();
-        long given = Long.parseLong(option);
-        return given == 0 ? Runtime.getRuntime().maxMemory() : given;
+        long configured = Long.parseLong(option);
+        return configured == 0 ? Runtime.getRuntime().maxMemory() : configured;
     }
 
     /** Whether half of it is used, so that clients must do with small buffers. */
     public static boolean isScarce() {
-        return USED.getMemoryUsed() > BYTES_MAX / 2;
+        return DIRECT_POOL.getMemoryUsed() > MAX_BYTES / 2;
     }
 
     /**

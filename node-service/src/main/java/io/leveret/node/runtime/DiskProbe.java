@@ -19,27 +19,28 @@ public final class DiskProbe implements AutoCloseable {
 
     private final FileChannel file;
     private final String name;
-    private final DiskStallDetector deadline;
+    private final DiskStallDetector stallDetector;
     private final Worker worker;
-    private long count;
+    private long writeCount;
 
-    private DiskProbe(Path path, DiskStallDetector deadline, FaultHandler faults) throws IOException {
+    private DiskProbe(Path path, DiskStallDetector stallDetector, FaultHandler faultHandler) throws IOException {
         this.file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         this.name = path.toString();
-        this.deadline = deadline;
-        this.worker = Worker.start("disk-probe", this::write, faults);
+        this.stallDetector = stallDetector;
+        this.worker = Worker.start("disk-probe", this::write, faultHandler);
     }
 
     /** Starts to write to this file, which is created if necessary. */
-    public static DiskProbe start(Path path, DiskStallDetector deadline, FaultHandler faults) throws IOException {
-        return new DiskProbe(path, deadline, faults);
+    public static DiskProbe start(Path path, DiskStallDetector stallDetector, FaultHandler faultHandler)
+            throws IOException {
+        return new DiskProbe(path, stallDetector, faultHandler);
     }
 
     private long write() {
-        DiskStallDetector.Operation operation = deadline.begin("fsync", name);
+        DiskStallDetector.Operation operation = stallDetector.startOperation("fsync", name);
         try {
-            count++;
-            file.write(ByteBuffer.allocate(Long.BYTES).putLong(0, count), 0);
+            writeCount++;
+            file.write(ByteBuffer.allocate(Long.BYTES).putLong(0, writeCount), 0);
             file.force(false);
         } catch (IOException e) {
             // The disk answers. Whoever needs it reports what is wrong.

@@ -31,25 +31,25 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     /** Hears of changes, on the thread of the watch. It must not block. */
     @FunctionalInterface
     public interface Listener {
-        void diskIsLow(boolean isLow, long freeBytes);
+        void onDiskAlarmChanged(boolean isLow, long freeBytes);
     }
 
-    private final FreeSpaceSource space;
+    private final FreeSpaceSource freeSpaceSource;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-    private volatile long lowBytes;
+    private volatile long limitBytes;
     private volatile boolean isLow;
     private volatile long freeBytes;
     private volatile @Nullable Worker worker;
 
-    /** @param lowBytes free space below which the alarm is raised */
-    public DiskSpaceMonitor(FreeSpaceSource space, long lowBytes) {
-        this.space = space;
-        this.lowBytes = lowBytes;
+    /** @param limitBytes free space below which the alarm is raised */
+    public DiskSpaceMonitor(FreeSpaceSource freeSpaceSource, long limitBytes) {
+        this.freeSpaceSource = freeSpaceSource;
+        this.limitBytes = limitBytes;
     }
 
     /** Creates a watch of the disk with this folder. */
-    public static DiskSpaceMonitor ofFolder(Path folder, long lowBytes) {
-        return new DiskSpaceMonitor(() -> Files.getFileStore(folder).getUsableSpace(), lowBytes);
+    public static DiskSpaceMonitor ofDirectory(Path directory, long limitBytes) {
+        return new DiskSpaceMonitor(() -> Files.getFileStore(directory).getUsableSpace(), limitBytes);
     }
 
     public void addListener(Listener listener) {
@@ -57,27 +57,27 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     }
 
     /** Starts to check once a second. Called once. */
-    public void start(FaultHandler faults) {
+    public void start(FaultHandler faultHandler) {
         worker = Worker.start(
                 "resources",
                 () -> {
                     check();
                     return INTERVAL_NANOS;
                 },
-                faults);
+                faultHandler);
     }
 
     /** Sets the limit. It applies from the next check on, which follows at once. */
-    public void setLowBytes(long lowBytes) {
-        this.lowBytes = lowBytes;
-        Worker running = worker;
-        if (running != null) {
-            running.ring();
+    public void setLimitBytes(long limitBytes) {
+        this.limitBytes = limitBytes;
+        Worker currentWorker = worker;
+        if (currentWorker != null) {
+            currentWorker.wakeUp();
         }
     }
 
-    public long lowBytes() {
-        return lowBytes;
+    public long limitBytes() {
+        return limitBytes;
     }
 
     public boolean isLow() {
@@ -92,26 +92,26 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     /** Checks the disk. The state stays the same when the free space cannot be read. */
     void check() {
         try {
-            freeBytes = space.freeBytes();
+            freeBytes = freeSpaceSource.freeBytes();
         } catch (IOException e) {
             LOG.warn("cannot read the free disk space", e);
             return;
         }
-        long limit = lowBytes;
+        long limit = limitBytes;
         boolean wasLow = isLow;
-        boolean nowLow = wasLow ? freeBytes < limit + limit / 10 : freeBytes < limit;
-        if (nowLow != wasLow) {
-            isLow = nowLow;
-            LOG.warn("disk alarm {}: {} bytes free, limit {}", nowLow ? "set" : "cleared", freeBytes, limit);
-            listeners.forEach(each -> each.diskIsLow(nowLow, freeBytes));
+        boolean isNowLow = wasLow ? freeBytes < limit + limit / 10 : freeBytes < limit;
+        if (isNowLow != wasLow) {
+            isLow = isNowLow;
+            LOG.warn("disk alarm {}: {} bytes free, limit {}", isNowLow ? "set" : "cleared", freeBytes, limit);
+            listeners.forEach(listener -> listener.onDiskAlarmChanged(isNowLow, freeBytes));
         }
     }
 
     @Override
     public void close() {
-        Worker running = worker;
-        if (running != null) {
-            running.close();
+        Worker currentWorker = worker;
+        if (currentWorker != null) {
+            currentWorker.close();
         }
     }
 }

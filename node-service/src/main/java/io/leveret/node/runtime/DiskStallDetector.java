@@ -23,54 +23,54 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskStallDetector implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskStallDetector.class);
-    private static final int LOOKS = 50;
-    private static final int SLOW_PART = 10;
-    private static final int CALM_PART = 5;
-    private static final long UNSEEN = -1;
+    private static final int CHECKS_PER_DEADLINE = 50;
+    private static final int SLOW_THRESHOLD_DIVISOR = 10;
+    private static final int RECOVERY_PERIOD_DIVISOR = 5;
+    private static final long NOT_YET_SEEN = -1;
 
     /** Hears of changes, on the thread that looks. It must not block, and must not use the disk. */
     @FunctionalInterface
     public interface Listener {
-        void diskHangs(boolean isHanging);
+        void onStallChanged(boolean isStalled);
     }
 
     /** One operation on the disk. */
     public final class Operation {
-        private final String what;
+        private final String operationName;
         private final String file;
         /** Belongs to the thread that looks. */
-        private long seenAt = UNSEEN;
+        private long firstSeenNanos = NOT_YET_SEEN;
 
-        private Operation(String what, String file) {
-            this.what = what;
+        private Operation(String operationName, String file) {
+            this.operationName = operationName;
             this.file = file;
         }
 
         /** The operation succeeded or failed. */
         public void end() {
-            running.remove(this);
+            inFlight.remove(this);
         }
     }
 
     private final NodeClock clock;
     private final long deadlineNanos;
     private final long intervalNanos;
-    private final Set<Operation> running = ConcurrentHashMap.newKeySet();
+    private final Set<Operation> inFlight = ConcurrentHashMap.newKeySet();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-    private volatile boolean isHanging;
+    private volatile boolean isStalled;
     private volatile @Nullable Worker worker;
     /** The time during which this process ran. A process that was frozen must not blame the disk. */
-    private long awake;
+    private long runningNanos;
 
-    private long lastLook;
-    private long lastSlow;
+    private long lastCheckNanos;
+    private long lastSlowNanos;
 
     /** @param deadline an operation that takes longer means that the disk hangs */
     public DiskStallDetector(Duration deadline, NodeClock clock) {
         this.clock = clock;
         this.deadlineNanos = deadline.toNanos();
-        this.intervalNanos = deadlineNanos / LOOKS;
-        this.lastLook = clock.nanoTime();
+        this.intervalNanos = deadlineNanos / CHECKS_PER_DEADLINE;
+        this.lastCheckNanos = clock.nanoTime();
     }
 
     public void addListener(Listener listener) {
@@ -78,73 +78,73 @@ public final class DiskStallDetector implements AutoCloseable {
     }
 
     /** Starts to look, fifty times per deadline. Called once. */
-    public void start(FaultHandler faults) {
+    public void start(FaultHandler faultHandler) {
         worker = Worker.start(
                 "disk-deadline",
                 () -> {
-                    look();
+                    checkForStall();
                     return intervalNanos;
                 },
-                faults);
+                faultHandler);
     }
 
     /**
      * An operation begins. The caller must call {@link Operation#end} in any case.
      *
-     * @param what the operation, for the log
+     * @param operationName the operation, for the log
      */
-    public Operation begin(String what, String file) {
-        Operation operation = new Operation(what, file);
-        running.add(operation);
+    public Operation startOperation(String operationName, String file) {
+        Operation operation = new Operation(operationName, file);
+        inFlight.add(operation);
         return operation;
     }
 
     /** Whether the disk hangs. */
-    public boolean isHanging() {
-        return isHanging;
+    public boolean isStalled() {
+        return isStalled;
     }
 
-    void look() {
+    void checkForStall() {
         long now = clock.nanoTime();
-        awake += Math.min(now - lastLook, 2 * intervalNanos);
-        lastLook = now;
+        runningNanos += Math.min(now - lastCheckNanos, 2 * intervalNanos);
+        lastCheckNanos = now;
         Operation oldest = null;
-        for (Operation each : running) {
-            if (each.seenAt == UNSEEN) {
-                each.seenAt = awake;
+        for (Operation operation : inFlight) {
+            if (operation.firstSeenNanos == NOT_YET_SEEN) {
+                operation.firstSeenNanos = runningNanos;
             }
-            if (oldest == null || each.seenAt < oldest.seenAt) {
-                oldest = each;
+            if (oldest == null || operation.firstSeenNanos < oldest.firstSeenNanos) {
+                oldest = operation;
             }
         }
-        long waited = oldest == null ? 0 : awake - oldest.seenAt;
-        if (waited >= deadlineNanos / SLOW_PART) {
-            lastSlow = awake;
+        long oldestAgeNanos = oldest == null ? 0 : runningNanos - oldest.firstSeenNanos;
+        if (oldestAgeNanos >= deadlineNanos / SLOW_THRESHOLD_DIVISOR) {
+            lastSlowNanos = runningNanos;
         }
-        if (!isHanging && oldest != null && waited >= deadlineNanos) {
-            change(true);
+        if (!isStalled && oldest != null && oldestAgeNanos >= deadlineNanos) {
+            setStalled(true);
             // After the listeners, because the file of the log may be on the same disk.
             LOG.error(
                     "disk is not responding: {} of {} has taken longer than {} s",
-                    oldest.what,
+                    oldest.operationName,
                     oldest.file,
                     Duration.ofNanos(deadlineNanos).toSeconds());
-        } else if (isHanging && awake - lastSlow >= deadlineNanos / CALM_PART) {
-            change(false);
+        } else if (isStalled && runningNanos - lastSlowNanos >= deadlineNanos / RECOVERY_PERIOD_DIVISOR) {
+            setStalled(false);
             LOG.warn("disk is responsive again");
         }
     }
 
-    private void change(boolean isHangingNow) {
-        isHanging = isHangingNow;
-        listeners.forEach(each -> each.diskHangs(isHangingNow));
+    private void setStalled(boolean stalled) {
+        isStalled = stalled;
+        listeners.forEach(listener -> listener.onStallChanged(stalled));
     }
 
     @Override
     public void close() {
-        Worker looking = worker;
-        if (looking != null) {
-            looking.close();
+        Worker currentWorker = worker;
+        if (currentWorker != null) {
+            currentWorker.close();
         }
     }
 }

@@ -26,40 +26,40 @@ import java.util.concurrent.atomic.AtomicInteger;
  * composition root owns them and closes them last.
  */
 public final class EventLoops implements AutoCloseable {
-    private static final long STOP_SECONDS_MAX = 10;
+    private static final long SHUTDOWN_TIMEOUT_SECONDS = 10;
 
     private final MultiThreadIoEventLoopGroup group;
     private final Map<EventLoop, LoopExecutor> executors = new IdentityHashMap<>();
-    private final List<SerialExecutor> all = new ArrayList<>();
-    private final AtomicInteger next = new AtomicInteger();
+    private final List<SerialExecutor> loops = new ArrayList<>();
+    private final AtomicInteger nextIndex = new AtomicInteger();
 
     /** @param count number of loops, at least 1 */
-    public EventLoops(int count, FaultHandler faults) {
-        IoHandlerFactory handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("leveret-loop", true), handlers);
+    public EventLoops(int count, FaultHandler faultHandler) {
+        IoHandlerFactory handlerFactory = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("leveret-loop", true), handlerFactory);
         group.forEach(each -> {
-            LoopExecutor executor = new LoopExecutor((EventLoop) each, faults);
+            LoopExecutor executor = new LoopExecutor((EventLoop) each, faultHandler);
             executors.put((EventLoop) each, executor);
-            all.add(executor);
+            loops.add(executor);
         });
     }
 
     /** One core stays free for the journal and for the threads of Java. A loop without a core only adds wake-ups. */
-    public static int usualCount() {
+    public static int defaultCount() {
         return Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
     }
 
     /** The next loop in turn, for a component that lives on one loop. Any thread. */
     public SerialExecutor next() {
-        return all.get(Math.floorMod(next.getAndIncrement(), all.size()));
+        return loops.get(Math.floorMod(nextIndex.getAndIncrement(), loops.size()));
     }
 
     public List<SerialExecutor> all() {
-        return List.copyOf(all);
+        return List.copyOf(loops);
     }
 
     /** The executor of the loop that serves this socket. */
-    public SerialExecutor of(Channel channel) {
+    public SerialExecutor executorFor(Channel channel) {
         LoopExecutor executor = executors.get(channel.eventLoop());
         if (executor == null) {
             throw new IllegalStateException("a channel of another group");
@@ -75,18 +75,18 @@ public final class EventLoops implements AutoCloseable {
     /**
      * Moves a socket to another loop. Called on its present loop, while neither side of the connection sends anything.
      *
-     * @param then runs on the other loop, where the socket may be closed by then; it does not run when the loops stop
+     * @param onMoved runs on the other loop, where the socket may be closed by then; it does not run when the loops stop
      */
-    public void move(Channel channel, SerialExecutor to, Runnable then) {
-        EventLoop loop = ((LoopExecutor) to.loop()).eventLoop();
+    public void move(Channel channel, SerialExecutor target, Runnable onMoved) {
+        EventLoop loop = ((LoopExecutor) target.loop()).eventLoop();
         if (channel.eventLoop() == loop) {
-            then.run();
+            onMoved.run();
             return;
         }
         channel.deregister()
-                .addListener(left -> loop.register(channel).addListener(arrived -> {
-                    if (arrived.isSuccess()) {
-                        to.run(then);
+                .addListener(deregistration -> loop.register(channel).addListener(registration -> {
+                    if (registration.isSuccess()) {
+                        target.run(onMoved);
                     } else {
                         channel.close();
                     }
@@ -109,6 +109,6 @@ public final class EventLoops implements AutoCloseable {
     /** Runs the waiting tasks, then stops. Waits for ten seconds at most. */
     @Override
     public void close() {
-        group.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS).awaitUninterruptibly();
+        group.shutdownGracefully(0, SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

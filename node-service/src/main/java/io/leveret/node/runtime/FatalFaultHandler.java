@@ -11,16 +11,16 @@ public final class FatalFaultHandler implements FaultHandler {
     /** The exit status of a node that halted itself: EX_SOFTWARE of sysexits. */
     public static final int EXIT_STATUS = 70;
 
-    private static final long LOG_MILLIS_MAX = 500;
+    private static final long LOG_TIMEOUT_MILLIS = 500;
     private static final Logger LOG = LoggerFactory.getLogger(FatalFaultHandler.class);
 
     @Override
-    public void fatal(String what, Throwable cause) {
+    public void onFatalError(String description, Throwable cause) {
         try {
-            Thread report = NamedThreadFactory.named(
-                    "leveret-fatal", () -> LOG.error("fatal error, this node stops: {}", what, cause));
-            report.start();
-            report.join(LOG_MILLIS_MAX);
+            Thread logThread = NamedThreadFactory.newDaemonThread(
+                    "leveret-fatal", () -> LOG.error("fatal error, this node stops: {}", description, cause));
+            logThread.start();
+            logThread.join(LOG_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

@@ -7,5 +7,5 @@ public interface FaultHandler {
      * Reports a fault after which this node must not answer any request. In production this logs the fault and halts
      * the process. In tests it may return.
      */
-    void fatal(String what, Throwable cause);
+    void onFatalError(String description, Throwable cause);
 }

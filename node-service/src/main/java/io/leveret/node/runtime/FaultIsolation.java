@@ -8,9 +8,9 @@ public final class FaultIsolation {
 
     /** Runs the work. @return what it has thrown; null when it has completed */
     @SuppressWarnings("IllegalCatch") // here a fault of one object ends
-    public static @Nullable Throwable faultOf(Runnable work) {
+    public static @Nullable Throwable runCatching(Runnable task) {
         try {
-            work.run();
+            task.run();
             return null;
         } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError e) {
             return e;
@@ -18,7 +18,7 @@ public final class FaultIsolation {
     }
 
     /** The fault for an operator. Its message stays in the log, because it may quote a password. */
-    public static String reason(Throwable fault) {
-        return "an unexpected error (" + fault.getClass().getSimpleName() + "): see the log";
+    public static String describe(Throwable failure) {
+        return "an unexpected error (" + failure.getClass().getSimpleName() + "): see the log";
     }
 }

@@ -19,16 +19,16 @@ public final class FileTree {
      * an I/O error pass for missing data.
      */
     public static boolean exists(Path path) throws IOException {
-        return attributes(path) != null;
+        return readAttributesOrNull(path) != null;
     }
 
     /** As {@link #exists}, for a folder. */
-    public static boolean isFolder(Path path) throws IOException {
-        BasicFileAttributes found = attributes(path);
-        return found != null && found.isDirectory();
+    public static boolean isDirectory(Path path) throws IOException {
+        BasicFileAttributes attributes = readAttributesOrNull(path);
+        return attributes != null && attributes.isDirectory();
     }
 
-    private static @Nullable BasicFileAttributes attributes(Path path) throws IOException {
+    private static @Nullable BasicFileAttributes readAttributesOrNull(Path path) throws IOException {
         try {
             return Files.readAttributes(path, BasicFileAttributes.class);
         } catch (NoSuchFileException e) {
@@ -37,40 +37,40 @@ public final class FileTree {
     }
 
     /** Creates a folder and those above it, as far as they are missing. Their names are durable when this returns. */
-    public static Path createFolders(Path folder) throws IOException {
-        Path parent = folder.toAbsolutePath().getParent();
-        if (parent != null && !isFolder(folder)) {
-            createFolders(parent);
-            Files.createDirectories(folder);
-            AtomicFile.fsyncFolder(parent);
+    public static Path createDirectories(Path directory) throws IOException {
+        Path parent = directory.toAbsolutePath().getParent();
+        if (parent != null && !isDirectory(directory)) {
+            createDirectories(parent);
+            Files.createDirectories(directory);
+            AtomicFile.fsyncDirectory(parent);
         }
-        return folder;
+        return directory;
     }
 
     /** Makes everything durable, if it exists: the content of the files, and the names in the folders. */
-    public static void fsync(Path top) throws IOException {
-        for (Path each : list(top)) {
-            try (FileChannel file = FileChannel.open(each)) {
+    public static void fsync(Path root) throws IOException {
+        for (Path path : list(root)) {
+            try (FileChannel file = FileChannel.open(path)) {
                 file.force(true);
             }
         }
     }
 
     /** All files and folders, each folder before its content. Empty when there is nothing of this name. */
-    public static List<Path> list(Path top) throws IOException {
-        if (!exists(top)) {
+    public static List<Path> list(Path root) throws IOException {
+        if (!exists(root)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.walk(top)) {
+        try (Stream<Path> files = Files.walk(root)) {
             return files.toList();
         }
     }
 
     /** Deletes everything, if it exists. */
-    public static void delete(Path top) throws IOException {
-        List<Path> all = list(top);
-        for (int i = all.size() - 1; i >= 0; i--) {
-            Files.deleteIfExists(all.get(i));
+    public static void delete(Path root) throws IOException {
+        List<Path> paths = list(root);
+        for (int i = paths.size() - 1; i >= 0; i--) {
+            Files.deleteIfExists(paths.get(i));
         }
     }
 }

@@ -20,7 +20,7 @@ public enum HeapBudget {
      * would lengthen pauses, and stay resident.
      */
     QUEUED_BODIES(1, 10, 64),
-    /** The {@link MessagePool}, unless the objects leave less: see {@link #messagesBeside}. */
+    /** The {@link MessagePool}, unless the objects leave less: see {@link #messagePoolLimit}. */
     MESSAGES(1, 4),
     /** {@link #OBJECTS} and {@link #MESSAGES} together. */
     OBJECTS_AND_MESSAGES(3, 4),
@@ -42,18 +42,18 @@ public enum HeapBudget {
     /** What waits in direct memory for a peer that does not read. Beyond this, a link without progress is closed. */
     STALLED_LINK(1, 4, 128);
 
-    private final int parts;
-    private final int whole;
-    private final long bytesMax;
+    private final int numerator;
+    private final int denominator;
+    private final long maxBytes;
 
-    HeapBudget(int parts, int whole) {
-        this(parts, whole, Integer.MAX_VALUE);
+    HeapBudget(int numerator, int denominator) {
+        this(numerator, denominator, Integer.MAX_VALUE);
     }
 
-    HeapBudget(int parts, int whole, int mebibytesMax) {
-        this.parts = parts;
-        this.whole = whole;
-        this.bytesMax = (long) mebibytesMax << 20;
+    HeapBudget(int numerator, int denominator, int maxMebibytes) {
+        this.numerator = numerator;
+        this.denominator = denominator;
+        this.maxBytes = (long) maxMebibytes << 20;
     }
 
     /** The maximum heap of this process. */
@@ -63,31 +63,31 @@ public enum HeapBudget {
 
     /** The share in this process. */
     public long bytes() {
-        return of(heapBytes());
+        return bytesFor(heapBytes());
     }
 
-    public long of(long heapBytes) {
-        return Math.min(bytesMax, heapBytes / whole * parts);
+    public long bytesFor(long heapBytes) {
+        return Math.min(maxBytes, heapBytes / denominator * numerator);
     }
 
     /** The size of the {@link MessagePool} while definitions and clients take so much. */
-    public static long messagesBeside(long objectBytes, long heapBytes) {
+    public static long messagePoolLimit(long objectBytes, long heapBytes) {
         return Math.min(
-                MESSAGES.of(heapBytes),
-                OBJECTS_AND_MESSAGES.of(heapBytes) - Math.min(objectBytes, OBJECTS.of(heapBytes)));
+                MESSAGES.bytesFor(heapBytes),
+                OBJECTS_AND_MESSAGES.bytesFor(heapBytes) - Math.min(objectBytes, OBJECTS.bytesFor(heapBytes)));
     }
 
     /** The size of {@link #PUBLISHER_STATE} for the given size of definitions and clients: at least 1/8 of its maximum. */
     public static long publisherStateLimit(long objectBytes, long heapBytes) {
-        long most = PUBLISHER_STATE.of(heapBytes);
-        return Math.max(most / 8, Math.min(most, OBJECTS.of(heapBytes) - objectBytes));
+        long maxLimit = PUBLISHER_STATE.bytesFor(heapBytes);
+        return Math.max(maxLimit / 8, Math.min(maxLimit, OBJECTS.bytesFor(heapBytes) - objectBytes));
     }
 
     /**
      * For {@link #DEFINITIONS} or {@link #CLIENTS}: the share while the other one takes so much. The other may be beyond
      * its limit, as after a restart with a smaller heap. That takes no more away, so clients can always connect.
      */
-    public long beside(long otherBytes, long heapBytes) {
-        return Math.min(of(heapBytes), OBJECTS.of(heapBytes) - Math.min(otherBytes, of(heapBytes)));
+    public long limitGivenUsage(long otherBytes, long heapBytes) {
+        return Math.min(bytesFor(heapBytes), OBJECTS.bytesFor(heapBytes) - Math.min(otherBytes, bytesFor(heapBytes)));
     }
 }

@@ -17,42 +17,44 @@ import org.slf4j.LoggerFactory;
  */
 public final class HeapShrinker {
     private static final Logger LOG = LoggerFactory.getLogger(HeapShrinker.class);
-    private static final String FREE_MAX = "MaxHeapFreeRatio";
-    private static final String INTERVAL = "G1PeriodicGCInterval";
+    private static final String MAX_FREE_RATIO_OPTION = "MaxHeapFreeRatio";
+    private static final String GC_INTERVAL_OPTION = "G1PeriodicGCInterval";
     /** At least three collections fit into a period, because the first two only prepare the compaction. */
-    private static final String MILLIS = "1000";
+    private static final String GC_INTERVAL_MILLIS = "1000";
 
-    private final HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    private final HotSpotDiagnosticMXBean vmOptions =
+            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
-    private final HeapShrinkPolicy times = new HeapShrinkPolicy();
-    private final String usualFreeMax = options.getVMOption(FREE_MAX).getValue();
+    private final HeapShrinkPolicy policy = new HeapShrinkPolicy();
+    private final String defaultMaxFreeRatio =
+            vmOptions.getVMOption(MAX_FREE_RATIO_OPTION).getValue();
     private boolean isShrinking;
 
     private HeapShrinker() {}
 
     /** Once per process. It has no effect with another collector, and leaves an interval of the operator alone. */
-    public static void start(FaultHandler faults) {
-        HeapShrinker shrink = new HeapShrinker();
-        if (Boolean.parseBoolean(shrink.options.getVMOption("UseG1GC").getValue())
-                && shrink.options.getVMOption(INTERVAL).getOrigin() == VMOption.Origin.DEFAULT) {
-            Worker.start("heap", shrink::step, faults);
+    public static void start(FaultHandler faultHandler) {
+        HeapShrinker shrinker = new HeapShrinker();
+        if (Boolean.parseBoolean(shrinker.vmOptions.getVMOption("UseG1GC").getValue())
+                && shrinker.vmOptions.getVMOption(GC_INTERVAL_OPTION).getOrigin() == VMOption.Origin.DEFAULT) {
+            Worker.start("heap", shrinker::step, faultHandler);
         }
     }
 
     private long step() {
         if (isShrinking) {
-            options.setVMOption(INTERVAL, "0");
-            options.setVMOption(FREE_MAX, usualFreeMax);
+            vmOptions.setVMOption(GC_INTERVAL_OPTION, "0");
+            vmOptions.setVMOption(MAX_FREE_RATIO_OPTION, defaultMaxFreeRatio);
             trimNativeHeap();
         }
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-        isShrinking =
-                times.isTimeToShrink(new HeapShrinkPolicy.Sample(cpuNanos(), heap.getUsed(), heap.getCommitted()));
+        isShrinking = policy.onSample(new HeapShrinkPolicy.Sample(cpuNanos(), heap.getUsed(), heap.getCommitted()));
         if (isShrinking) {
-            options.setVMOption(
-                    FREE_MAX, options.getVMOption("MinHeapFreeRatio").getValue());
-            options.setVMOption(INTERVAL, MILLIS);
+            vmOptions.setVMOption(
+                    MAX_FREE_RATIO_OPTION,
+                    vmOptions.getVMOption("MinHeapFreeRatio").getValue());
+            vmOptions.setVMOption(GC_INTERVAL_OPTION, GC_INTERVAL_MILLIS);
         }
         return HeapShrinkPolicy.PERIOD.toNanos();
     }

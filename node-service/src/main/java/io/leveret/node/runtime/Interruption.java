@@ -8,7 +8,7 @@ public final class Interruption {
     private Interruption() {}
 
     /** Whether I/O has failed only because its thread was interrupted, which also closes its file. */
-    public static boolean isShownBy(Throwable failure) {
+    public static boolean isCausedByInterrupt(Throwable failure) {
         return failure instanceof ClosedChannelException || failure instanceof InterruptedIOException;
     }
 
@@ -16,12 +16,12 @@ public final class Interruption {
      * Restores the state after an {@link InterruptedException}, so that the owner of the thread sees it. Called where
      * the exception is caught and not thrown again.
      */
-    public static void keep() {
+    public static void restore() {
         Thread.currentThread().interrupt();
     }
 
     /** Runs a task of a library that would wait for something that may never come. Its waits end at once. */
-    public static void withoutWaiting(Runnable task) {
+    public static void runInterrupted(Runnable task) {
         boolean wasInterrupted = Thread.interrupted();
         Thread.currentThread().interrupt();
         try {

@@ -9,12 +9,12 @@ import java.util.function.Supplier;
  */
 public final class IsolatingExecutor implements SerialExecutor {
     private final SerialExecutor loop;
-    private final Consumer<Throwable> broken;
+    private final Consumer<Throwable> errorHandler;
 
-    /** @param broken told of each fault, on the loop; it takes the part out of service */
-    public IsolatingExecutor(SerialExecutor loop, Consumer<Throwable> broken) {
+    /** @param errorHandler told of each fault, on the loop; it takes the part out of service */
+    public IsolatingExecutor(SerialExecutor loop, Consumer<Throwable> errorHandler) {
         this.loop = loop;
-        this.broken = broken;
+        this.errorHandler = errorHandler;
     }
 
     @Override
@@ -24,39 +24,39 @@ public final class IsolatingExecutor implements SerialExecutor {
 
     /** Runs the task now. Called on the loop. */
     @SuppressWarnings("IllegalCatch") // an executor edge: here a fault of one part ends
-    public void call(Runnable task) {
+    public void runIsolated(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError e) {
-            broken.accept(e);
+            errorHandler.accept(e);
         }
     }
 
     /** The answer of the part, or the other one if it breaks. Called on the loop. */
     @SuppressWarnings("IllegalCatch") // an executor edge: here a fault of one part ends
-    public <T> T ask(Supplier<T> question, T otherwise) {
+    public <T> T callIsolated(Supplier<T> supplier, T fallback) {
         try {
-            return question.get();
+            return supplier.get();
         } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError e) {
-            broken.accept(e);
-            return otherwise;
+            errorHandler.accept(e);
+            return fallback;
         }
     }
 
     @Override
-    public Runnable contained(Runnable task) {
-        return () -> call(task);
+    public Runnable withErrorHandling(Runnable task) {
+        return () -> runIsolated(task);
     }
 
     @Override
-    public boolean isInside() {
-        return loop.isInside();
+    public boolean inExecutor() {
+        return loop.inExecutor();
     }
 
     @Override
     public void run(Runnable task) {
-        if (loop.isInside()) {
-            call(task);
+        if (loop.inExecutor()) {
+            runIsolated(task);
         } else {
             execute(task);
         }
@@ -64,21 +64,21 @@ public final class IsolatingExecutor implements SerialExecutor {
 
     @Override
     public void execute(Runnable task) {
-        loop.execute(contained(task));
+        loop.execute(withErrorHandling(task));
     }
 
     @Override
     public void atEndOfBatch(Runnable task) {
-        loop.atEndOfBatch(contained(task));
+        loop.atEndOfBatch(withErrorHandling(task));
     }
 
     @Override
-    public void handOver(SerialExecutor to, Runnable task) {
-        loop.handOver(to, task);
+    public void handOver(SerialExecutor target, Runnable task) {
+        loop.handOver(target, task);
     }
 
     @Override
     public Cancellable schedule(Runnable task, long delayNanos) {
-        return loop.schedule(contained(task), delayNanos);
+        return loop.schedule(withErrorHandling(task), delayNanos);
     }
 }

@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
  */
 public final class LocalAddresses {
     /** The name of a container may become resolvable some seconds after its process starts. */
-    private static final long LOOK_UP_NANOS_MAX = Duration.ofSeconds(20).toNanos();
+    private static final long RESOLVE_TIMEOUT_NANOS = Duration.ofSeconds(20).toNanos();
 
-    private static final long PAUSE_MILLIS = 500;
+    private static final long RETRY_MILLIS = 500;
 
     /** Resolves names, and knows the addresses of this machine. */
     interface Network {
@@ -26,7 +26,7 @@ public final class LocalAddresses {
         InetAddress[] lookUp(String host) throws UnknownHostException;
 
         /** Whether a socket can listen on this address. */
-        boolean isHere(InetAddress address);
+        boolean isLocal(InetAddress address);
 
         /** Waits before the next attempt. */
         void pause() throws InterruptedException;
@@ -54,37 +54,37 @@ public final class LocalAddresses {
      *     gives the reason
      */
     public String find(String host) throws UnknownHostException {
-        return only(host, await(host));
+        return requireSingle(host, awaitLocalAddresses(host));
     }
 
     /** As {@link #find}, but of several addresses the first counts, which is the one that a local caller gets. */
     public String findFirst(String host) throws UnknownHostException {
-        return await(host).get(0).getHostAddress();
+        return awaitLocalAddresses(host).get(0).getHostAddress();
     }
 
-    private List<InetAddress> await(String host) throws UnknownHostException {
+    private List<InetAddress> awaitLocalAddresses(String host) throws UnknownHostException {
         long start = clock.nanoTime();
         while (true) {
-            Resolution found = look(host);
-            if (!found.here().isEmpty()) {
-                return found.here();
+            Resolution resolution = resolve(host);
+            if (!resolution.local().isEmpty()) {
+                return resolution.local();
             }
-            if (isLiteral(host) || clock.nanoTime() - start >= LOOK_UP_NANOS_MAX || !pause()) {
+            if (isLiteral(host) || clock.nanoTime() - start >= RESOLVE_TIMEOUT_NANOS || !pause()) {
                 throw new UnknownHostException(
-                        found.all().isEmpty()
+                        resolution.all().isEmpty()
                                 ? "cannot resolve host " + host
-                                : host + elsewhere(host, found.all()) + " is not an address of this machine");
+                                : host + resolvedSuffix(host, resolution.all()) + " is not an address of this machine");
             }
         }
     }
 
-    /** @param here the addresses that belong to this machine */
-    private record Resolution(List<InetAddress> all, List<InetAddress> here) {}
+    /** @param local the addresses that belong to this machine */
+    private record Resolution(List<InetAddress> all, List<InetAddress> local) {}
 
-    private Resolution look(String host) {
+    private Resolution resolve(String host) {
         try {
             List<InetAddress> all = List.of(network.lookUp(host));
-            return new Resolution(all, all.stream().filter(network::isHere).toList());
+            return new Resolution(all, all.stream().filter(network::isLocal).toList());
         } catch (UnknownHostException e) {
             return new Resolution(List.of(), List.of());
         }
@@ -95,7 +95,7 @@ public final class LocalAddresses {
             network.pause();
             return true;
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             return false;
         }
     }
@@ -104,12 +104,12 @@ public final class LocalAddresses {
      * Refuses several addresses. A container in two networks has two addresses under one name, and the other nodes can
      * reach only one of them.
      */
-    private static String only(String host, List<InetAddress> here) throws UnknownHostException {
-        List<InetAddress> preferred =
-                here.stream().filter(Inet4Address.class::isInstance).toList();
-        List<InetAddress> candidates = preferred.isEmpty() ? here : preferred;
+    private static String requireSingle(String host, List<InetAddress> local) throws UnknownHostException {
+        List<InetAddress> ipv4Addresses =
+                local.stream().filter(Inet4Address.class::isInstance).toList();
+        List<InetAddress> candidates = ipv4Addresses.isEmpty() ? local : ipv4Addresses;
         if (candidates.size() > 1) {
-            throw new UnknownHostException(host + " has several addresses here, " + text(candidates)
+            throw new UnknownHostException(host + " has several addresses here, " + format(candidates)
                     + "; give the one to listen on, or a name that only this one has");
         }
         return candidates.get(0).getHostAddress();
@@ -119,11 +119,11 @@ public final class LocalAddresses {
         return host.indexOf(':') >= 0 || host.matches("[0-9.]+");
     }
 
-    private static String elsewhere(String host, List<InetAddress> all) {
-        return isLiteral(host) ? "" : " (" + text(all) + ")";
+    private static String resolvedSuffix(String host, List<InetAddress> all) {
+        return isLiteral(host) ? "" : " (" + format(all) + ")";
     }
 
-    private static String text(List<InetAddress> addresses) {
+    private static String format(List<InetAddress> addresses) {
         return addresses.stream().map(InetAddress::getHostAddress).collect(Collectors.joining(", "));
     }
 
@@ -134,7 +134,7 @@ public final class LocalAddresses {
         }
 
         @Override
-        public boolean isHere(InetAddress address) {
+        public boolean isLocal(InetAddress address) {
             try {
                 return address.isAnyLocalAddress()
                         || address.isLoopbackAddress()
@@ -146,7 +146,7 @@ public final class LocalAddresses {
 
         @Override
         public void pause() throws InterruptedException {
-            Thread.sleep(PAUSE_MILLIS);
+            Thread.sleep(RETRY_MILLIS);
         }
     }
 }

@@ -13,19 +13,19 @@ import java.util.concurrent.TimeUnit;
 /** An event loop as a serial executor. A task that throws has broken an invariant, so the node stops. */
 final class LoopExecutor implements SerialExecutor {
     private final EventLoop loop;
-    private final FaultHandler faults;
+    private final FaultHandler faultHandler;
     /** Accessed on the loop only. Bound: the number of components that request a call at the end of the batch. */
-    private final ArrayDeque<Runnable> endOfBatch = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> endOfBatchTasks = new ArrayDeque<>();
 
     /** The tasks for each other executor from this batch. Accessed on the loop only. Bound: the work of one batch. */
-    private final Map<SerialExecutor, ArrayList<Runnable>> handedOver = new IdentityHashMap<>();
+    private final Map<SerialExecutor, ArrayList<Runnable>> pendingHandOvers = new IdentityHashMap<>();
 
-    private final Runnable endBatch = this::endBatch;
-    private boolean isEndAnnounced;
+    private final Runnable endBatchTask = this::endBatch;
+    private boolean isEndOfBatchScheduled;
 
-    LoopExecutor(EventLoop loop, FaultHandler faults) {
+    LoopExecutor(EventLoop loop, FaultHandler faultHandler) {
         this.loop = loop;
-        this.faults = faults;
+        this.faultHandler = faultHandler;
     }
 
     EventLoop eventLoop() {
@@ -33,14 +33,14 @@ final class LoopExecutor implements SerialExecutor {
     }
 
     @Override
-    public boolean isInside() {
+    public boolean inExecutor() {
         return loop.inEventLoop();
     }
 
     @Override
     public void execute(Runnable task) {
         try {
-            loop.execute(() -> guarded(task));
+            loop.execute(() -> runGuarded(task));
         } catch (RejectedExecutionException e) {
             rethrowUnlessStopping(e);
         }
@@ -58,12 +58,12 @@ final class LoopExecutor implements SerialExecutor {
 
     @Override
     public void atEndOfBatch(Runnable task) {
-        assertInside();
-        endOfBatch.add(task);
-        if (!isEndAnnounced) {
-            isEndAnnounced = true;
+        assertInExecutor();
+        endOfBatchTasks.add(task);
+        if (!isEndOfBatchScheduled) {
+            isEndOfBatchScheduled = true;
             try {
-                ((SingleThreadEventLoop) loop).executeAfterEventLoopIteration(endBatch);
+                ((SingleThreadEventLoop) loop).executeAfterEventLoopIteration(endBatchTask);
             } catch (RejectedExecutionException e) {
                 rethrowUnlessStopping(e);
             }
@@ -71,35 +71,35 @@ final class LoopExecutor implements SerialExecutor {
     }
 
     @Override
-    public void handOver(SerialExecutor to, Runnable task) {
-        assertInside();
-        SerialExecutor loop = to.loop();
-        ArrayList<Runnable> tasks = handedOver.computeIfAbsent(loop, key -> new ArrayList<>());
+    public void handOver(SerialExecutor target, Runnable task) {
+        assertInExecutor();
+        SerialExecutor loop = target.loop();
+        ArrayList<Runnable> tasks = pendingHandOvers.computeIfAbsent(loop, key -> new ArrayList<>());
         if (tasks.isEmpty()) {
-            atEndOfBatch(() -> send(loop));
+            atEndOfBatch(() -> flushHandOvers(loop));
         }
-        tasks.add(to.contained(task));
+        tasks.add(target.withErrorHandling(task));
     }
 
-    private void send(SerialExecutor to) {
-        ArrayList<Runnable> tasks = handedOver.put(to, new ArrayList<>());
+    private void flushHandOvers(SerialExecutor target) {
+        ArrayList<Runnable> tasks = pendingHandOvers.put(target, new ArrayList<>());
         if (tasks != null) {
-            to.execute(() -> tasks.forEach(LoopExecutor.this::guarded));
+            target.execute(() -> tasks.forEach(LoopExecutor.this::runGuarded));
         }
     }
 
     private void endBatch() {
         // Tasks that were added in the meantime belong to this batch, because the earlier ones caused them.
-        for (Runnable task = endOfBatch.poll(); task != null; task = endOfBatch.poll()) {
-            guarded(task);
+        for (Runnable task = endOfBatchTasks.poll(); task != null; task = endOfBatchTasks.poll()) {
+            runGuarded(task);
         }
-        isEndAnnounced = false;
+        isEndOfBatchScheduled = false;
     }
 
     @Override
     public Cancellable schedule(Runnable task, long delayNanos) {
         try {
-            ScheduledFuture<?> future = loop.schedule(() -> guarded(task), delayNanos, TimeUnit.NANOSECONDS);
+            ScheduledFuture<?> future = loop.schedule(() -> runGuarded(task), delayNanos, TimeUnit.NANOSECONDS);
             return () -> future.cancel(false);
         } catch (RejectedExecutionException e) {
             rethrowUnlessStopping(e);
@@ -108,11 +108,11 @@ final class LoopExecutor implements SerialExecutor {
     }
 
     @SuppressWarnings("IllegalCatch") // the last place to report an unexpected exception
-    private void guarded(Runnable task) {
+    private void runGuarded(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            faults.fatal("unexpected error on an event loop", e);
+            faultHandler.onFatalError("unexpected error on an event loop", e);
         }
     }
 }

@@ -22,19 +22,19 @@ public final class MemoryMonitor implements AutoCloseable {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final double DEFAULT_FRACTION = 0.4;
     /** The default limit never exceeds this fraction of the memory. */
-    private static final double DEFAULT_FRACTION_MAX = 0.8;
+    private static final double MAX_DEFAULT_FRACTION = 0.8;
     /** The memory for classes, compiled code, threads and socket buffers. */
-    private static final long BESIDE_THE_HEAP_BYTES = 256L << 20;
+    private static final long NON_HEAP_BYTES = 256L << 20;
     /**
      * Blocked publishers allocate nothing, so no collection would run by itself. The watch runs one after this number
      * of checks.
      */
-    private static final int LOOKS_PER_COLLECTION = 10;
+    private static final int CHECKS_PER_COLLECTION = 10;
 
     /** Hears of changes, on the thread of the watch. It must not block. */
     @FunctionalInterface
     public interface Listener {
-        void memoryIsHigh(boolean isHigh);
+        void onMemoryAlarmChanged(boolean isHigh);
     }
 
     private final MemoryReadings readings;
@@ -44,7 +44,7 @@ public final class MemoryMonitor implements AutoCloseable {
     private volatile long usedBytes;
     private volatile boolean isHigh;
     /** Number of checks since the memory was found to be high. Only the thread of the watch accesses it. */
-    private int highLooks;
+    private int consecutiveHighChecks;
 
     private volatile @Nullable Worker worker;
 
@@ -56,9 +56,9 @@ public final class MemoryMonitor implements AutoCloseable {
     MemoryMonitor(MemoryReadings readings) {
         this.readings = readings;
         physicalBytes = readings.physicalBytes();
-        long meant = Math.min(
-                (long) (physicalBytes * DEFAULT_FRACTION_MAX), readings.heapBytesMax() + BESIDE_THE_HEAP_BYTES);
-        limitBytes = Math.max((long) (physicalBytes * DEFAULT_FRACTION), meant);
+        long heapBasedLimit =
+                Math.min((long) (physicalBytes * MAX_DEFAULT_FRACTION), readings.maxHeapBytes() + NON_HEAP_BYTES);
+        limitBytes = Math.max((long) (physicalBytes * DEFAULT_FRACTION), heapBasedLimit);
     }
 
     public void addListener(Listener listener) {
@@ -66,14 +66,14 @@ public final class MemoryMonitor implements AutoCloseable {
     }
 
     /** Starts to check twice a second. Called once. */
-    public void start(FaultHandler faults) {
+    public void start(FaultHandler faultHandler) {
         worker = Worker.start(
                 "memory",
                 () -> {
                     check();
                     return INTERVAL_NANOS;
                 },
-                faults);
+                faultHandler);
     }
 
     /**
@@ -85,9 +85,9 @@ public final class MemoryMonitor implements AutoCloseable {
 
     public void setLimitBytes(long bytes) {
         limitBytes = bytes;
-        Worker running = worker;
-        if (running != null) {
-            running.ring();
+        Worker currentWorker = worker;
+        if (currentWorker != null) {
+            currentWorker.wakeUp();
         }
     }
 
@@ -111,48 +111,48 @@ public final class MemoryMonitor implements AutoCloseable {
 
     /** Checks the memory. */
     void check() {
-        boolean nowHigh = look();
-        if (nowHigh != isHigh) {
-            isHigh = nowHigh;
+        boolean isNowHigh = evaluateAlarm();
+        if (isNowHigh != isHigh) {
+            isHigh = isNowHigh;
             LOG.warn(
                     "memory alarm {}: {} bytes used, limit {}{}",
-                    nowHigh ? "set" : "cleared",
+                    isNowHigh ? "set" : "cleared",
                     usedBytes,
                     limitBytes,
                     readings.isHeapFull() ? "; the heap is full" : "");
-            listeners.forEach(each -> each.memoryIsHigh(nowHigh));
+            listeners.forEach(listener -> listener.onMemoryAlarmChanged(isNowHigh));
         }
     }
 
-    private boolean look() {
-        if (!isOver()) {
-            highLooks = 0;
+    private boolean evaluateAlarm() {
+        if (!sampleAndCheckLimit()) {
+            consecutiveHighChecks = 0;
             return false;
         }
-        highLooks++;
+        consecutiveHighChecks++;
 
-        boolean isUnproven = !isHigh && readings.isHeapFull();
-        if (highLooks < LOOKS_PER_COLLECTION && !isUnproven) {
+        boolean needsConfirmation = !isHigh && readings.isHeapFull();
+        if (consecutiveHighChecks < CHECKS_PER_COLLECTION && !needsConfirmation) {
             return true;
         }
-        highLooks = 0;
-        if (!readings.isHeapFull() && usedBytes - readings.oldBytes() > limitBytes) {
+        consecutiveHighChecks = 0;
+        if (!readings.isHeapFull() && usedBytes - readings.oldGenBytes() > limitBytes) {
             return true;
         }
         readings.collect();
-        return isOver();
+        return sampleAndCheckLimit();
     }
 
-    private boolean isOver() {
+    private boolean sampleAndCheckLimit() {
         usedBytes = readings.usedBytes();
         return usedBytes > limitBytes || readings.isHeapFull();
     }
 
     @Override
     public void close() {
-        Worker running = worker;
-        if (running != null) {
-            running.close();
+        Worker currentWorker = worker;
+        if (currentWorker != null) {
+            currentWorker.close();
         }
     }
 }

@@ -6,13 +6,13 @@ interface MemoryReadings {
     long physicalBytes();
 
     /** The size that the heap can grow to. */
-    long heapBytesMax();
+    long maxHeapBytes();
 
     /** The memory that the process uses. */
     long usedBytes();
 
     /** The part of the used memory that holds old objects. A collection frees at most this much. */
-    long oldBytes();
+    long oldGenBytes();
 
     /** Whether old objects nearly fill the heap. Only {@link #collect} shows how many of them are garbage. */
     boolean isHeapFull();

@@ -26,16 +26,16 @@ public final class MessagePool {
     public static final int SMALL_BYTES = 64 << 10;
 
     /** More in flight makes no holder faster. */
-    private static final long IN_FLIGHT_BYTES_MAX = 32L << 20;
+    private static final long MAX_IN_FLIGHT_BYTES = 32L << 20;
 
     /** Each use has this part of the pool, however much the others hold. They cannot take it. */
-    private static final int ASSURED_PART = 24;
+    private static final int GUARANTEED_DIVISOR = 24;
 
     /** In a crowded pool a holder may still have this part of what is free, so that small messages go in batches. */
-    private static final int CROWDED_PART = 256;
+    private static final int CONGESTED_DIVISOR = 256;
 
     private static final Use[] USES = Use.values();
-    private static final Holder DEAF = () -> {};
+    private static final Holder NO_OP_HOLDER = () -> {};
 
     /** What memory is taken for. */
     public enum Use {
@@ -56,15 +56,15 @@ public final class MessagePool {
         /** To the control API, with their responses. */
         REQUESTS(2);
 
-        private final int part;
+        private final int divisor;
         private final long maxBytes;
 
-        Use(int part) {
-            this(part, Long.MAX_VALUE);
+        Use(int divisor) {
+            this(divisor, Long.MAX_VALUE);
         }
 
-        Use(int part, long maxBytes) {
-            this.part = part;
+        Use(int divisor, long maxBytes) {
+            this.divisor = divisor;
             this.maxBytes = maxBytes;
         }
     }
@@ -72,10 +72,10 @@ public final class MessagePool {
     /** Is called on any thread while the pool is locked, so it may only hand work over. */
     public interface Holder {
         /** The bytes that were last refused fit now. They are not reserved. */
-        void room();
+        void onCapacityAvailable();
 
         /** It holds nothing, and must wait for others to release memory (true), or no longer. */
-        default void starved(boolean isStarved) {}
+        default void onStarvationChanged(boolean isStarved) {}
     }
 
     private static final class Account {
@@ -83,12 +83,12 @@ public final class MessagePool {
         private final NavigableMap<Long, Share> waiters = new TreeMap<>();
 
         /** Without the overdraft, which must not stop the other holders. */
-        private long used;
+        private long usedBytes;
 
         /** Those with a {@link Holder}. */
-        private int shares;
+        private int holderCount;
 
-        private @Nullable Share overdrawn;
+        private @Nullable Share overdrawnShare;
 
         /** A lower bound of what the waiters that hold nothing want. */
         private long minFirstBytes = Long.MAX_VALUE;
@@ -97,19 +97,19 @@ public final class MessagePool {
         private long minTotalBytes = Long.MAX_VALUE;
 
         /** False only if no waiter is eligible for the overdraft. */
-        private boolean mayWantOverdraft;
+        private boolean hasOverdraftCandidate;
 
         long maxFirstBytes(long limit) {
-            return (limit - used) / 2;
+            return (limit - usedBytes) / 2;
         }
 
         long maxTotalBytes(long limit) {
-            long free = limit - used;
-            return Math.min(IN_FLIGHT_BYTES_MAX, Math.max(free - limit / 2, free / CROWDED_PART));
+            long free = limit - usedBytes;
+            return Math.min(MAX_IN_FLIGHT_BYTES, Math.max(free - limit / 2, free / CONGESTED_DIVISOR));
         }
 
         boolean mayFitAnyWaiter(long limit) {
-            return (mayWantOverdraft && overdrawn == null)
+            return (hasOverdraftCandidate && overdrawnShare == null)
                     || minFirstBytes <= maxFirstBytes(limit)
                     || minTotalBytes <= maxTotalBytes(limit);
         }
@@ -117,52 +117,54 @@ public final class MessagePool {
         void recomputeBounds() {
             minFirstBytes = Long.MAX_VALUE;
             minTotalBytes = Long.MAX_VALUE;
-            mayWantOverdraft = false;
+            hasOverdraftCandidate = false;
             waiters.values().forEach(Share::addToBounds);
         }
     }
 
-    private final LongSupplier bytesMax;
+    private final LongSupplier poolSize;
     /** Guarded by this, like all state of the shares. */
     private final Map<Use, Account> accounts = new EnumMap<>(Use.class);
 
-    private long total;
+    private long totalBytes;
     private long waitCount;
-    private volatile boolean arePublishesOver;
+    private volatile boolean isPublishLimitExceeded;
 
-    /** @param bytesMax may change; it is asked while the pool is locked */
-    public MessagePool(LongSupplier bytesMax) {
-        this.bytesMax = bytesMax;
+    /** @param poolSize may change; it is asked while the pool is locked */
+    public MessagePool(LongSupplier poolSize) {
+        this.poolSize = poolSize;
     }
 
     private Account account(Use use) {
-        return accounts.computeIfAbsent(use, none -> new Account());
+        return accounts.computeIfAbsent(use, key -> new Account());
     }
 
     /** A share for a holder that polls, or waits only with {@link Share#claim}. It need not be closed once it is empty. */
     public synchronized Share share(Use use) {
-        return new Share(use, DEAF);
+        return new Share(use, NO_OP_HOLDER);
     }
 
     public synchronized Share share(Use use, Holder holder) {
-        account(use).shares++;
+        account(use).holderCount++;
         return new Share(use, holder);
     }
 
     /** What all holders of this use may have now. */
     public synchronized long limit(Use use) {
-        long size = bytesMax.getAsLong();
-        long assured = size / ASSURED_PART;
-        long left = size - total + account(use).used;
-        long keptForOthers = 0;
+        long size = poolSize.getAsLong();
+        long guaranteedBytes = size / GUARANTEED_DIVISOR;
+        long availableBytes = size - totalBytes + account(use).usedBytes;
+        long reservedForOthers = 0;
         for (Use other : USES) {
-            keptForOthers += other == use ? 0 : Math.max(0, assured - account(other).used);
+            reservedForOthers += other == use ? 0 : Math.max(0, guaranteedBytes - account(other).usedBytes);
         }
-        return Math.min(use.maxBytes, Math.max(assured, Math.min(left / use.part, left - keptForOthers)));
+        return Math.min(
+                use.maxBytes,
+                Math.max(guaranteedBytes, Math.min(availableBytes / use.divisor, availableBytes - reservedForOthers)));
     }
 
-    public synchronized boolean isOver(Use use) {
-        return account(use).used > limit(use);
+    public synchronized boolean isOverLimit(Use use) {
+        return account(use).usedBytes > limit(use);
     }
 
     /**
@@ -170,7 +172,7 @@ public final class MessagePool {
      * limit that applies to new claims, up to half of the pool.
      */
     public synchronized boolean fitsIntoStalled(long bytes) {
-        return bytes(Use.STALLED) + bytes <= bytesMax.getAsLong() / 2;
+        return bytes(Use.STALLED) + bytes <= poolSize.getAsLong() / 2;
     }
 
     public synchronized boolean hasWaiters(Use use) {
@@ -189,11 +191,11 @@ public final class MessagePool {
     /** Wakes the waiters of a use that fit, oldest first. Stops as soon as the bounds of its account rule out the rest. */
     private void wakeWaiters(Use use) {
         Account account = account(use);
-        long newest = waitCount;
+        long lastWaitNumber = waitCount;
         long visited = 0;
         while (!account.waiters.isEmpty() && account.mayFitAnyWaiter(limit(use))) {
             Map.Entry<Long, Share> next = account.waiters.higherEntry(visited);
-            if (next == null || next.getKey() > newest) {
+            if (next == null || next.getKey() > lastWaitNumber) {
                 account.recomputeBounds();
                 return;
             }
@@ -203,22 +205,22 @@ public final class MessagePool {
     }
 
     /** What a share can expect to get while all are busy. */
-    public synchronized long fairBytes(Use use) {
-        return Math.min(IN_FLIGHT_BYTES_MAX, limit(use) / 2 / (account(use).shares + 1));
+    public synchronized long fairShareBytes(Use use) {
+        return Math.min(MAX_IN_FLIGHT_BYTES, limit(use) / 2 / (account(use).holderCount + 1));
     }
 
     /** Whether clients must slow down. It takes no lock, because it is asked for each publish. */
-    public boolean arePublishesOver() {
-        return arePublishesOver;
+    public boolean isPublishLimitExceeded() {
+        return isPublishLimitExceeded;
     }
 
     public synchronized long bytes() {
-        return total;
+        return totalBytes;
     }
 
     public synchronized long bytes(Use use) {
         Account account = account(use);
-        return account.used + (account.overdrawn == null ? 0 : account.overdrawn.overdraft);
+        return account.usedBytes + (account.overdrawnShare == null ? 0 : account.overdrawnShare.overdraft);
     }
 
     /** The part of one holder. */
@@ -226,11 +228,11 @@ public final class MessagePool {
         private final Use use;
         private final Account account;
         private final Holder holder;
-        private long own;
+        private long heldBytes;
         private long overdraft;
-        private long wanted;
+        private long requestedBytes;
         private long waitNumber;
-        private @Nullable Runnable whenGranted;
+        private @Nullable Runnable grantCallback;
         private boolean isStarved;
         private boolean isClosed;
 
@@ -242,25 +244,26 @@ public final class MessagePool {
 
         public boolean fits(long bytes) {
             synchronized (MessagePool.this) {
-                return !isClosed && (fitsWithin(bytes) || mayOverdraw() || (own == 0 && bytes <= SMALL_BYTES));
+                return !isClosed
+                        && (fitsWithinLimit(bytes) || mayOverdraw() || (heldBytes == 0 && bytes <= SMALL_BYTES));
             }
         }
 
-        /** As {@link #fits}. After false, {@link Holder#room} follows when the bytes fit. */
-        public boolean hasRoom(long bytes) {
+        /** As {@link #fits}. After false, {@link Holder#onCapacityAvailable} follows when the bytes fit. */
+        public boolean checkCapacity(long bytes) {
             synchronized (MessagePool.this) {
                 boolean fits = fits(bytes);
-                want(fits || isClosed ? 0 : bytes);
+                setRequestedBytes(fits || isClosed ? 0 : bytes);
                 return fits;
             }
         }
 
-        /** Takes the bytes if {@link #hasRoom}. */
-        public boolean tryTake(long bytes) {
+        /** Takes the bytes if {@link #checkCapacity}. */
+        public boolean tryAcquire(long bytes) {
             synchronized (MessagePool.this) {
-                boolean fits = hasRoom(bytes);
+                boolean fits = checkCapacity(bytes);
                 if (fits) {
-                    take(bytes);
+                    forceAcquire(bytes);
                 }
                 return fits;
             }
@@ -269,23 +272,23 @@ public final class MessagePool {
         /**
          * Takes the bytes now, or as soon as they fit. A claim may get the overdraft also while its holder has other bytes.
          *
-         * @param later runs like a method of {@link Holder} when they are taken, unless the answer is true
+         * @param onGranted runs like a method of {@link Holder} when they are taken, unless the answer is true
          */
-        public boolean claim(long bytes, Runnable later) {
+        public boolean claim(long bytes, Runnable onGranted) {
             synchronized (MessagePool.this) {
-                whenGranted = later;
-                boolean isTaken = tryTake(bytes);
-                whenGranted = isTaken ? null : later;
-                return isTaken;
+                grantCallback = onGranted;
+                boolean isAcquired = tryAcquire(bytes);
+                grantCallback = isAcquired ? null : onGranted;
+                return isAcquired;
             }
         }
 
         /** Ends the wait of a claim. @return false if it was granted before */
-        public boolean withdraw() {
+        public boolean cancelClaim() {
             synchronized (MessagePool.this) {
-                boolean wasWaiting = whenGranted != null;
-                whenGranted = null;
-                want(0);
+                boolean wasWaiting = grantCallback != null;
+                grantCallback = null;
+                setRequestedBytes(0);
                 return wasWaiting;
             }
         }
@@ -295,10 +298,11 @@ public final class MessagePool {
          *
          * @param mayExceedAlone whether it may have more while no other holder of its use has anything
          */
-        public boolean takeOrRefuse(long bytes, boolean mayExceedAlone) {
+        public boolean acquireOrRefuse(long bytes, boolean mayExceedAlone) {
             synchronized (MessagePool.this) {
-                boolean fits =
-                        !isClosed && (account.used + bytes <= limit(use) || (mayExceedAlone && account.used == own));
+                boolean fits = !isClosed
+                        && (account.usedBytes + bytes <= limit(use)
+                                || (mayExceedAlone && account.usedBytes == heldBytes));
                 if (fits) {
                     add(bytes);
                 }
@@ -307,15 +311,15 @@ public final class MessagePool {
         }
 
         /** Counts bytes that are in memory already, whether they fit or not. */
-        public void take(long bytes) {
+        public void forceAcquire(long bytes) {
             synchronized (MessagePool.this) {
                 if (isClosed) {
                     return;
                 }
-                if ((bytes > SMALL_BYTES || own > 0) && mayOverdraw() && !fitsWithin(bytes)) {
-                    account.overdrawn = this;
+                if ((bytes > SMALL_BYTES || heldBytes > 0) && mayOverdraw() && !fitsWithinLimit(bytes)) {
+                    account.overdrawnShare = this;
                     overdraft = bytes;
-                    account.used -= bytes;
+                    account.usedBytes -= bytes;
                 }
                 add(bytes);
             }
@@ -328,13 +332,13 @@ public final class MessagePool {
                 }
                 long repaid = Math.min(bytes, overdraft);
                 overdraft -= repaid;
-                account.used += repaid;
+                account.usedBytes += repaid;
                 if (repaid > 0 && overdraft == 0) {
-                    account.overdrawn = null;
+                    account.overdrawnShare = null;
                 }
                 add(-bytes);
-                for (Use each : USES) {
-                    wakeWaiters(each);
+                for (Use use : USES) {
+                    wakeWaiters(use);
                 }
                 wake(); // a small message fits once this share is empty, whatever the bounds
             }
@@ -348,7 +352,7 @@ public final class MessagePool {
 
         public void releaseAll() {
             synchronized (MessagePool.this) {
-                release(own);
+                release(heldBytes);
             }
         }
 
@@ -357,70 +361,73 @@ public final class MessagePool {
         public void close() {
             synchronized (MessagePool.this) {
                 if (!isClosed) {
-                    withdraw();
+                    cancelClaim();
                     releaseAll();
                     isClosed = true;
-                    account.shares -= holder == DEAF ? 0 : 1;
+                    account.holderCount -= holder == NO_OP_HOLDER ? 0 : 1;
                 }
             }
         }
 
         private void add(long bytes) {
-            own += bytes;
-            account.used += bytes;
-            total += bytes;
-            arePublishesOver = account(Use.PUBLISHES).used > Math.min(IN_FLIGHT_BYTES_MAX, limit(Use.PUBLISHES));
-            want(wanted);
+            heldBytes += bytes;
+            account.usedBytes += bytes;
+            totalBytes += bytes;
+            isPublishLimitExceeded =
+                    account(Use.PUBLISHES).usedBytes > Math.min(MAX_IN_FLIGHT_BYTES, limit(Use.PUBLISHES));
+            setRequestedBytes(requestedBytes);
         }
 
-        private boolean fitsWithin(long bytes) {
+        private boolean fitsWithinLimit(long bytes) {
             long limit = limit(use);
-            return own == 0 ? bytes <= account.maxFirstBytes(limit) : own + bytes <= account.maxTotalBytes(limit);
+            return heldBytes == 0
+                    ? bytes <= account.maxFirstBytes(limit)
+                    : heldBytes + bytes <= account.maxTotalBytes(limit);
         }
 
         private boolean mayOverdraw() {
-            return (own == 0 || whenGranted != null) && account.overdrawn == null;
+            return (heldBytes == 0 || grantCallback != null) && account.overdrawnShare == null;
         }
 
         /** @param bytes 0: it waits no more */
-        private void want(long bytes) {
-            if (bytes > 0 && wanted == 0) {
+        private void setRequestedBytes(long bytes) {
+            if (bytes > 0 && requestedBytes == 0) {
                 waitNumber = ++waitCount;
                 account.waiters.put(waitNumber, this);
-            } else if (bytes == 0 && wanted > 0) {
+            } else if (bytes == 0 && requestedBytes > 0) {
                 account.waiters.remove(waitNumber);
             }
-            wanted = bytes;
+            requestedBytes = bytes;
             if (bytes > 0) {
                 addToBounds();
             }
-            if (isStarved != (bytes > 0 && own == 0 && !fits(bytes))) {
+            if (isStarved != (bytes > 0 && heldBytes == 0 && !fits(bytes))) {
                 isStarved = !isStarved;
-                holder.starved(isStarved);
+                holder.onStarvationChanged(isStarved);
             }
         }
 
         private void addToBounds() {
-            if (own != 0) {
-                account.minTotalBytes = Math.min(account.minTotalBytes, own + wanted);
-                account.mayWantOverdraft |= whenGranted != null;
-            } else if (wanted > SMALL_BYTES) {
-                account.minFirstBytes = Math.min(account.minFirstBytes, wanted);
-                account.mayWantOverdraft = true;
+            if (heldBytes != 0) {
+                account.minTotalBytes = Math.min(account.minTotalBytes, heldBytes + requestedBytes);
+                account.hasOverdraftCandidate |= grantCallback != null;
+            } else if (requestedBytes > SMALL_BYTES) {
+                account.minFirstBytes = Math.min(account.minFirstBytes, requestedBytes);
+                account.hasOverdraftCandidate = true;
             }
         }
 
         private void wake() {
-            long bytes = wanted;
-            Runnable granted = whenGranted;
+            long bytes = requestedBytes;
+            Runnable callback = grantCallback;
             if (bytes > 0 && fits(bytes)) {
-                want(0);
-                if (granted == null) {
-                    holder.room();
+                setRequestedBytes(0);
+                if (callback == null) {
+                    holder.onCapacityAvailable();
                 } else {
-                    take(bytes);
-                    whenGranted = null;
-                    granted.run();
+                    forceAcquire(bytes);
+                    grantCallback = null;
+                    callback.run();
                 }
             }
         }

@@ -17,15 +17,15 @@ public final class NamedThreadFactory implements ThreadFactory {
 
     @Override
     public Thread newThread(Runnable task) {
-        return named("leveret-" + name + "-" + count.incrementAndGet(), task);
+        return newDaemonThread("leveret-" + name + "-" + count.incrementAndGet(), task);
     }
 
     /** Runs the task on a thread of this name when the process is told to end. */
-    public static void atExit(String name, Runnable task) {
-        Runtime.getRuntime().addShutdownHook(named("leveret-" + name, task));
+    public static void addShutdownHook(String name, Runnable task) {
+        Runtime.getRuntime().addShutdownHook(newDaemonThread("leveret-" + name, task));
     }
 
-    static Thread named(String name, Runnable task) {
+    static Thread newDaemonThread(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;

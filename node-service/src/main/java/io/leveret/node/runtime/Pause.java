@@ -4,7 +4,7 @@ package io.leveret.node.runtime;
 public final class Pause {
     private Pause() {}
 
-    public static void millis(long millis) throws InterruptedException {
+    public static void sleepMillis(long millis) throws InterruptedException {
         Thread.sleep(millis);
     }
 }

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** The memory of this process, according to Linux and the virtual machine. */
 final class ProcessMemory implements MemoryReadings {
     /** bin/run-node has G1 collect old objects well before this. */
-    private static final double HEAP_FULL = 0.8;
+    private static final double HEAP_FULL_RATIO = 0.8;
 
-    private static final Path STATUS = Path.of("/proc/self/status");
+    private static final Path PROC_STATUS = Path.of("/proc/self/status");
 
     private final List<MemoryPoolMXBean> heapPools = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
@@ -28,13 +28,13 @@ final class ProcessMemory implements MemoryReadings {
             ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
                     .filter(pool -> pool.getName().equals("direct"))
                     .toList();
-    private final @Nullable MemoryPoolMXBean old = heapPools.stream()
+    private final @Nullable MemoryPoolMXBean oldGenPool = heapPools.stream()
             .filter(pool -> pool.getName().matches(".*(Old|Tenured).*"))
             .findFirst()
             .orElse(null);
 
     /** Set if the collector has no generations, like ZGC before Java 23 and Shenandoah. */
-    private final @Nullable MemoryPoolMXBean wholeHeap = heapPools.size() == 1 ? heapPools.get(0) : null;
+    private final @Nullable MemoryPoolMXBean singleHeapPool = heapPools.size() == 1 ? heapPools.get(0) : null;
 
     /** The virtual machine supports both versions of control groups. */
     @Override
@@ -43,7 +43,7 @@ final class ProcessMemory implements MemoryReadings {
     }
 
     @Override
-    public long heapBytesMax() {
+    public long maxHeapBytes() {
         return Runtime.getRuntime().maxMemory();
     }
 
@@ -53,26 +53,26 @@ final class ProcessMemory implements MemoryReadings {
      */
     @Override
     public long usedBytes() {
-        long idle = 0;
+        long unusedHeapBytes = 0;
         for (MemoryPoolMXBean pool : heapPools) {
             MemoryUsage usage = pool.getUsage();
             if (usage != null) {
-                idle += usage.getCommitted() - survivedBytes(pool, usage);
+                unusedHeapBytes += usage.getCommitted() - survivedBytes(pool, usage);
             }
         }
         // Committed memory that was never used is not resident, so the difference can be too low.
-        return Math.max(oldBytes() + besideTheHeapBytes(), residentBytes() - idle);
+        return Math.max(oldGenBytes() + nonHeapBytes(), residentBytes() - unusedHeapBytes);
     }
 
     private long survivedBytes(MemoryPoolMXBean pool, MemoryUsage usage) {
-        if (pool.equals(wholeHeap)) {
-            return oldBytes();
+        if (pool.equals(singleHeapPool)) {
+            return oldGenBytes();
         }
         return pool.getName().contains("Eden") || pool.getName().contains("Young") ? 0 : usage.getUsed();
     }
 
     /** Classes, compiled code and direct buffers. */
-    private long besideTheHeapBytes() {
+    private long nonHeapBytes() {
         return ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage().getUsed()
                 + directPools.stream()
                         .mapToLong(BufferPoolMXBean::getMemoryUsed)
@@ -80,23 +80,23 @@ final class ProcessMemory implements MemoryReadings {
     }
 
     @Override
-    public long oldBytes() {
-        MemoryUsage usage = oldUsage();
+    public long oldGenBytes() {
+        MemoryUsage usage = oldGenUsage();
         return usage == null ? 0 : usage.getUsed();
     }
 
     @Override
     public boolean isHeapFull() {
-        MemoryUsage usage = oldUsage();
-        return usage != null && usage.getMax() > 0 && usage.getUsed() > HEAP_FULL * usage.getMax();
+        MemoryUsage usage = oldGenUsage();
+        return usage != null && usage.getMax() > 0 && usage.getUsed() > HEAP_FULL_RATIO * usage.getMax();
     }
 
     /** Without generations, the old objects are those that the last collection left. */
-    private @Nullable MemoryUsage oldUsage() {
-        if (wholeHeap != null) {
-            return wholeHeap.getCollectionUsage();
+    private @Nullable MemoryUsage oldGenUsage() {
+        if (singleHeapPool != null) {
+            return singleHeapPool.getCollectionUsage();
         }
-        return old == null ? null : old.getUsage();
+        return oldGenPool == null ? null : oldGenPool.getUsage();
     }
 
     @Override
@@ -107,7 +107,7 @@ final class ProcessMemory implements MemoryReadings {
     private static long residentBytes() {
         long heapBytes = Runtime.getRuntime().totalMemory();
         try {
-            String status = Files.readString(STATUS, StandardCharsets.ISO_8859_1);
+            String status = Files.readString(PROC_STATUS, StandardCharsets.ISO_8859_1);
             long resident = statusBytes(status, "VmRSS:");
             // The heap of ZGC is shared memory. Without generations it is mapped three times, and Linux counts each
             // mapping.
@@ -120,11 +120,11 @@ final class ProcessMemory implements MemoryReadings {
 
     /** 0 if the field is missing. */
     private static long statusBytes(String status, String field) {
-        int at = status.indexOf(field);
-        return at < 0
+        int index = status.indexOf(field);
+        return index < 0
                 ? 0
                 : 1024
-                        * Long.parseLong(status.substring(at + field.length(), status.indexOf("kB", at))
+                        * Long.parseLong(status.substring(index + field.length(), status.indexOf("kB", index))
                                 .strip());
     }
 }

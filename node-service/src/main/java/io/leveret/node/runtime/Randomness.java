@@ -8,7 +8,7 @@ public interface Randomness {
     long nextLong();
 
     /** @return a number in [0, bound) */
-    default long below(long bound) {
+    default long nextLongBelow(long bound) {
         return Math.floorMod(nextLong(), bound);
     }
 }

@@ -9,14 +9,14 @@ import java.util.function.ToLongFunction;
  * that reader learns how much it has missed. Any thread. Bound: the sum of the items' weights.
  */
 public final class RecentItems<T> {
-    private final long weightMax;
+    private final long maxWeight;
     private final ToLongFunction<T> weigher;
     private final ArrayDeque<T> items = new ArrayDeque<>();
-    private long weight;
-    private long next;
+    private long totalWeight;
+    private long nextSequence;
 
-    public RecentItems(long weightMax, ToLongFunction<T> weigher) {
-        this.weightMax = weightMax;
+    public RecentItems(long maxWeight, ToLongFunction<T> weigher) {
+        this.maxWeight = maxWeight;
         this.weigher = weigher;
     }
 
@@ -31,22 +31,24 @@ public final class RecentItems<T> {
     /** Adds an item, and drops the oldest ones that no longer fit. */
     public synchronized void add(T item) {
         items.addLast(item);
-        next++;
-        weight += weigher.applyAsLong(item);
-        while (weight > weightMax) {
-            weight -= weigher.applyAsLong(items.removeFirst());
+        nextSequence++;
+        totalWeight += weigher.applyAsLong(item);
+        while (totalWeight > maxWeight) {
+            totalWeight -= weigher.applyAsLong(items.removeFirst());
         }
     }
 
     /** The items from this number on. */
-    public synchronized Slice<T> from(long number) {
-        long first = next - items.size();
+    public synchronized Slice<T> readFrom(long sequence) {
+        long firstSequence = nextSequence - items.size();
         return new Slice<>(
-                items.stream().skip(Math.max(0, number - first)).toList(), Math.max(0, first - number), next);
+                items.stream().skip(Math.max(0, sequence - firstSequence)).toList(),
+                Math.max(0, firstSequence - sequence),
+                nextSequence);
     }
 
     /** At most so many of the newest items. */
-    public synchronized Slice<T> last(long count) {
-        return from(Math.max(0, next - count));
+    public synchronized Slice<T> readLast(long count) {
+        return readFrom(Math.max(0, nextSequence - count));
     }
 }

@@ -9,11 +9,11 @@ import java.util.concurrent.Executor;
  */
 public interface SerialExecutor extends Executor {
     /** Whether the current thread is running a task of this executor. */
-    boolean isInside();
+    boolean inExecutor();
 
     /** Runs the task at once when called inside this executor, else submits it. */
     default void run(Runnable task) {
-        if (isInside()) {
+        if (inExecutor()) {
             task.run();
         } else {
             execute(task);
@@ -26,7 +26,7 @@ public interface SerialExecutor extends Executor {
     }
 
     /** The task with the care that this executor takes of its faults, for an executor that passes on many at once. */
-    default Runnable contained(Runnable task) {
+    default Runnable withErrorHandling(Runnable task) {
         return task;
     }
 
@@ -41,16 +41,16 @@ public interface SerialExecutor extends Executor {
      * Submits the task to another executor, together with all other tasks for it from the current batch. So many tasks
      * wake the other thread once. Called inside. Tasks from this executor to that one keep their order.
      */
-    default void handOver(SerialExecutor to, Runnable task) {
-        to.execute(task);
+    default void handOver(SerialExecutor target, Runnable task) {
+        target.execute(task);
     }
 
     /** Runs the task on this executor after a delay. */
     Cancellable schedule(Runnable task, long delayNanos);
 
     /** @throws IllegalStateException when called from another thread, which is a bug */
-    default void assertInside() {
-        if (!isInside()) {
+    default void assertInExecutor() {
+        if (!inExecutor()) {
             throw new IllegalStateException("called outside the owner of this state");
         }
     }

@@ -15,13 +15,13 @@ import java.util.stream.Stream;
  * @param stack the innermost call comes first
  */
 public record ThreadSample(long id, String name, String state, long nanos, boolean deadlocked, List<String> stack) {
-    private static final int FRAMES_MAX = 16;
+    private static final int MAX_FRAMES = 16;
 
     /** Samples all threads. Java halts them for that, for about a millisecond. */
-    public static List<ThreadSample> all() {
+    public static List<ThreadSample> sampleAll() {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long[] deadlocked = Objects.requireNonNullElse(threads.findDeadlockedThreads(), new long[0]);
-        return Stream.of(threads.dumpAllThreads(false, false, FRAMES_MAX))
+        return Stream.of(threads.dumpAllThreads(false, false, MAX_FRAMES))
                 .map(each -> new ThreadSample(
                         each.getThreadId(),
                         each.getThreadName(),

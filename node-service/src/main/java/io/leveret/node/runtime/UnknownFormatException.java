@@ -7,11 +7,11 @@ public final class UnknownFormatException extends IOException {
     private static final long serialVersionUID = 1;
 
     /**
-     * @param place the file
-     * @param found what is unknown in it, such as "version 7"
+     * @param location the file
+     * @param detail what is unknown in it, such as "version 7"
      */
-    public UnknownFormatException(Object place, String found) {
-        super(place + " has a format that this release of Leveret cannot read: " + found
+    public UnknownFormatException(Object location, String detail) {
+        super(location + " has a format that this release of Leveret cannot read: " + detail
                 + ". It is not corrupt, and was left unchanged." + " Start the node with the release that wrote it: see"
                 + " docs/operating/upgrading.md");
     }

@@ -5,15 +5,15 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A thread that runs one step of work after the other. After each step it waits as long as the step says, or until
- * {@link #ring} is called. Work that arrives during a step is handled by the next one, so bursts form batches without a
+ * {@link #wakeUp} is called. Work that arrives during a step is handled by the next one, so bursts form batches without a
  * timer. Ringing a busy worker costs one atomic write; only a waiting one is woken.
  */
 public final class Worker implements AutoCloseable {
-    /** Returned by a step that has nothing to do until {@link #ring} is called. */
-    public static final long UNTIL_RUNG = Long.MAX_VALUE;
+    /** Returned by a step that has nothing to do until {@link #wakeUp} is called. */
+    public static final long UNTIL_WOKEN = Long.MAX_VALUE;
 
     private static final int BUSY = 0;
-    private static final int RUNG = 1;
+    private static final int SIGNALLED = 1;
     private static final int WAITING = 2;
 
     /** One step of work, on the thread of the worker. */
@@ -25,26 +25,26 @@ public final class Worker implements AutoCloseable {
 
     private final AtomicInteger state = new AtomicInteger(BUSY);
     private final Step step;
-    private final FaultHandler faults;
+    private final FaultHandler faultHandler;
     private final Thread thread;
     private volatile boolean isClosed;
 
-    private Worker(String name, Step step, FaultHandler faults) {
+    private Worker(String name, Step step, FaultHandler faultHandler) {
         this.step = step;
-        this.faults = faults;
-        this.thread = NamedThreadFactory.named("leveret-" + name, this::work);
+        this.faultHandler = faultHandler;
+        this.thread = NamedThreadFactory.newDaemonThread("leveret-" + name, this::runLoop);
     }
 
     /** Starts a worker. Its first step runs at once. */
-    public static Worker start(String name, Step step, FaultHandler faults) {
-        Worker worker = new Worker(name, step, faults);
+    public static Worker start(String name, Step step, FaultHandler faultHandler) {
+        Worker worker = new Worker(name, step, faultHandler);
         worker.thread.start();
         return worker;
     }
 
     /** Makes a step run soon. Any thread. */
-    public void ring() {
-        if (state.get() != RUNG && state.getAndSet(RUNG) == WAITING) {
+    public void wakeUp() {
+        if (state.get() != SIGNALLED && state.getAndSet(SIGNALLED) == WAITING) {
             LockSupport.unpark(thread);
         }
     }
@@ -53,7 +53,7 @@ public final class Worker implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        ring();
+        wakeUp();
         boolean wasInterrupted = false;
         while (thread.isAlive() && Thread.currentThread() != thread) {
             try {
@@ -68,31 +68,31 @@ public final class Worker implements AutoCloseable {
     }
 
     @SuppressWarnings("IllegalCatch") // the last place to report an unexpected exception
-    private void work() {
+    private void runLoop() {
         try {
             while (!isClosed) {
                 state.set(BUSY);
                 await(step.run());
             }
         } catch (RuntimeException | Error e) {
-            faults.fatal("unexpected error in thread " + thread.getName(), e);
+            faultHandler.onFatalError("unexpected error in thread " + thread.getName(), e);
         }
     }
 
-    private void await(long nanosMax) {
-        if (nanosMax <= 0 || !state.compareAndSet(BUSY, WAITING)) {
+    private void await(long timeoutNanos) {
+        if (timeoutNanos <= 0 || !state.compareAndSet(BUSY, WAITING)) {
             return;
         }
-        long end = System.nanoTime() + nanosMax;
+        long deadlineNanos = System.nanoTime() + timeoutNanos;
         while (state.get() == WAITING && !isClosed) {
-            if (nanosMax == UNTIL_RUNG) {
+            if (timeoutNanos == UNTIL_WOKEN) {
                 LockSupport.park(this);
             } else {
-                long left = end - System.nanoTime();
-                if (left <= 0) {
+                long remainingNanos = deadlineNanos - System.nanoTime();
+                if (remainingNanos <= 0) {
                     return;
                 }
-                LockSupport.parkNanos(this, left);
+                LockSupport.parkNanos(this, remainingNanos);
             }
         }
     }

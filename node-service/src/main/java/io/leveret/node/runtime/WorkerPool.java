@@ -7,29 +7,34 @@ import java.util.concurrent.TimeUnit;
 
 /** A few named threads for long work that must not run on an event loop. The number of waiting tasks is limited. */
 public final class WorkerPool implements Executor, AutoCloseable {
-    private final ThreadPoolExecutor threads;
+    private final ThreadPoolExecutor pool;
 
     /**
      * Creates the threads.
      *
      * @param name part of the names of the threads
-     * @param waitingMax maximum number of waiting tasks; further ones fail with
+     * @param maxQueuedTasks maximum number of waiting tasks; further ones fail with
      *     {@link java.util.concurrent.RejectedExecutionException}
      */
-    public WorkerPool(String name, int count, int waitingMax) {
-        threads = new ThreadPoolExecutor(
-                count, count, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(waitingMax), new NamedThreadFactory(name));
-        threads.allowCoreThreadTimeOut(true);
+    public WorkerPool(String name, int threadCount, int maxQueuedTasks) {
+        pool = new ThreadPoolExecutor(
+                threadCount,
+                threadCount,
+                1,
+                TimeUnit.MINUTES,
+                new ArrayBlockingQueue<>(maxQueuedTasks),
+                new NamedThreadFactory(name));
+        pool.allowCoreThreadTimeOut(true);
     }
 
     @Override
     public void execute(Runnable task) {
-        threads.execute(task);
+        pool.execute(task);
     }
 
     /** Accepts no new tasks and drops the waiting ones. */
     @Override
     public void close() {
-        threads.shutdownNow();
+        pool.shutdownNow();
     }
 }

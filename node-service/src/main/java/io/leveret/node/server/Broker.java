@@ -86,104 +86,104 @@ final class Broker implements MemberCommands.OpenBroker {
      */
     private static final int TLS_THREADS = 2;
 
-    private static final int TLS_WAITING_MAX = 5_000;
+    private static final int MAX_PENDING_HANDSHAKES = 5_000;
     /** Changes of definitions whose events are not published yet. Each holds an image, which shares most with the next. */
-    private static final int EVENTS_WAITING_MAX = 10_000;
+    private static final int MAX_PENDING_EVENTS = 10_000;
 
-    private static final Duration MOVE_WITHIN = Duration.ofSeconds(15);
-    private static final Duration MARKS_WITHIN = Duration.ofSeconds(5);
-    private static final Duration CLIENTS_GONE_WITHIN = Duration.ofSeconds(3);
-    private static final String PAUSED = "this node is paused: it has no majority of the cluster";
-    private static final String DISK_HANGS = "this node is suspended: its disk is not responding";
-    private static final String STOPPING = "broker forced connection closure with reason 'shutdown'";
+    private static final Duration LEADER_MOVE_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration PROGRESS_EXCHANGE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CLIENT_CLOSE_TIMEOUT = Duration.ofSeconds(3);
+    private static final String PAUSED_REASON = "this node is paused: it has no majority of the cluster";
+    private static final String DISK_STALLED_REASON = "this node is suspended: its disk is not responding";
+    private static final String SHUTDOWN_REASON = "broker forced connection closure with reason 'shutdown'";
 
     /** Hears when this node stops serving because it has no majority, and when it serves again. */
     @FunctionalInterface
     interface PauseListener {
-        void paused(boolean isPaused);
+        void onPauseChanged(boolean isPaused);
     }
 
     private final NodeConfig config;
     private final ComponentSettings settings;
-    private final DataDirectory data;
-    private final PauseListener pauses;
-    private final FaultHandler faults;
+    private final DataDirectory dataDirectory;
+    private final PauseListener pauseListener;
+    private final FaultHandler faultHandler;
     private final NodeClock clock = new SystemClock();
     private final Randomness randomness = new SecureRandomness();
-    private final CompletableFuture<Object> abandoned = new CompletableFuture<>();
-    private final CloseStack opened = new CloseStack();
+    private final CompletableFuture<Object> abortSignal = new CompletableFuture<>();
+    private final CloseStack resources = new CloseStack();
 
     private final FileJournal journal;
     private final RatisMetadataStore store;
     private final NettyPeerTransport transport;
-    private final FailureDetector seen;
+    private final FailureDetector failureDetector;
     private final TransientExchangeRestorer restorer;
     private final LeaseService leases;
     private final LocalReplicas replicas;
-    private final DiskStallDetector diskDeadline;
-    private final DiskStallHandler hangingDisk;
-    private final BrokerComponents parts;
-    private final ControlContext control;
+    private final DiskStallDetector diskStallDetector;
+    private final DiskStallHandler diskStallHandler;
+    private final BrokerComponents components;
+    private final ControlContext controlContext;
     private final NodeIdentity identity;
     private final EventLoops loops;
-    private final MajorityFinder others;
-    private final ForceBootMonitor forceBoots;
-    private final ProgressExchange progress;
+    private final MajorityFinder majorityFinder;
+    private final ForceBootMonitor forceBootMonitor;
+    private final ProgressExchange progressExchange;
     private final SetAsideStore setAside;
     private final CompletableFuture<RestartReason> restartReason = new CompletableFuture<>();
     /** What the data folder said before this start. Only queues with messages need it. */
-    private StoredMetadata storedAtStart = StoredMetadata.NONE;
+    private StoredMetadata metadataAtStartup = StoredMetadata.NONE;
 
     private volatile @Nullable BrokerMetrics metrics;
     /**
-     * @param data released when this broker is closed, or when this constructor fails
+     * @param dataDirectory released when this broker is closed, or when this constructor fails
      * @throws IOException when the data directory is in use, damaged or of a newer format, or a port is taken
      */
     Broker(
             NodeConfig config,
-            DataDirectory data,
+            DataDirectory dataDirectory,
             SetAsideStore setAside,
-            FaultHandler faults,
+            FaultHandler faultHandler,
             String version,
             @Nullable TlsMaterial tls,
-            PauseListener pauses)
+            PauseListener pauseListener)
             throws IOException {
         this.config = config;
-        this.data = data;
+        this.dataDirectory = dataDirectory;
         this.setAside = setAside;
-        this.pauses = pauses;
-        this.faults = faults;
-        this.others = new MajorityFinder(config, clock, randomness);
-        boolean isComplete = false;
+        this.pauseListener = pauseListener;
+        this.faultHandler = faultHandler;
+        this.majorityFinder = new MajorityFinder(config, clock, randomness);
+        boolean isInitialized = false;
         try {
-            loops = open(new EventLoops(config.limits().eventLoops(), faults));
-            WorkerPool handshakes = open(new WorkerPool("tls", TLS_THREADS, TLS_WAITING_MAX));
-            WorkerPool changes = open(new WorkerPool("events", 1, EVENTS_WAITING_MAX));
-            open(data.lock());
-            settings = ComponentSettings.of(config, data.path(), version, tls);
-            settings.adoptSecret(data.path());
-            identity = NodeIdentity.raise(data.path(), randomness, clock);
-            diskDeadline = open(new DiskStallDetector(config.diskDeadline(), clock));
-            journal = open(data.openJournal(clock, faults, diskDeadline));
-            store = open(newStore());
-            transport = open(new NettyPeerTransport(settings.peers(identity, handshakes), loops, randomness));
-            seen = new FailureDetector(transport, node -> store.isSilent(node, config.netTickTime()));
+            loops = register(new EventLoops(config.limits().eventLoops(), faultHandler));
+            WorkerPool handshakePool = register(new WorkerPool("tls", TLS_THREADS, MAX_PENDING_HANDSHAKES));
+            WorkerPool eventPool = register(new WorkerPool("events", 1, MAX_PENDING_EVENTS));
+            register(dataDirectory.lock());
+            settings = ComponentSettings.of(config, dataDirectory.path(), version, tls);
+            settings.adoptSecret(dataDirectory.path());
+            identity = NodeIdentity.incrementBoot(dataDirectory.path(), randomness, clock);
+            diskStallDetector = register(new DiskStallDetector(config.diskDeadline(), clock));
+            journal = register(dataDirectory.openJournal(clock, faultHandler, diskStallDetector));
+            store = register(newStore());
+            transport = register(new NettyPeerTransport(settings.peers(identity, handshakePool), loops, randomness));
+            failureDetector = new FailureDetector(transport, node -> store.isUnresponsive(node, config.netTickTime()));
             restorer = new TransientExchangeRestorer(store, loops.next());
             leases = newLeaseService();
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
                     store, journal, transport, loops.all(), clock, settings.replication(), config.role()));
-            forceBoots = recoverReplicas();
-            progress = open(
-                    new ProgressExchange(store, journal::durablePosition, data.path(), transport, loops.next(), clock));
-            parts = new BrokerComponents(
+            forceBootMonitor = recoverReplicas();
+            progressExchange = register(new ProgressExchange(
+                    store, journal::durablePosition, dataDirectory.path(), transport, loops.next(), clock));
+            components = new BrokerComponents(
                     new BrokerComponents.Dependencies(
                             config,
                             version,
-                            data.path(),
+                            dataDirectory.path(),
                             store,
                             store::voters,
                             journal,
-                            diskDeadline,
+                            diskStallDetector,
                             transport,
                             replicas,
                             setAside,
@@ -191,41 +191,49 @@ final class Broker implements MemberCommands.OpenBroker {
                             loops,
                             clock,
                             randomness),
-                    settings.amqp(identity, handshakes),
-                    opened,
-                    faults);
-            serveStomp(handshakes);
-            hangingDisk = new DiskStallHandler(store, parts.alarms);
+                    settings.amqp(identity, handshakePool),
+                    resources,
+                    faultHandler);
+            serveStomp(handshakePool);
+            diskStallHandler = new DiskStallHandler(store, components.alarms);
             if (!config.isSafeMode()) { // events are routed, by bindings and policies
-                store.reportOwnChanges(new DefinitionEvents(parts.events, changes)::changed);
+                store.setOwnChangeListener(new DefinitionEvents(components.events, eventPool)::onChanged);
             }
-            control = ControlApiWiring.connect(parts);
-            isComplete = true;
+            controlContext = ControlApiWiring.connect(components);
+            isInitialized = true;
         } finally {
-            if (!isComplete) {
-                opened.close();
+            if (!isInitialized) {
+                resources.close();
             }
         }
     }
 
-    private void serveStomp(WorkerPool handshakes) {
+    private void serveStomp(WorkerPool handshakePool) {
         settings.stomp(
-                        handshakes,
-                        files -> open(new TlsFileWatcher(files, faults)).material())
-                .forEach(parts.clients::serve);
+                        handshakePool,
+                        files -> register(new TlsFileWatcher(files, faultHandler))
+                                .material())
+                .forEach(components.clients::addProtocol);
     }
 
     private RatisMetadataStore newStore() throws IOException {
         return new RatisMetadataStore(
-                settings.metadata(data.path()), identity, settings.placement(randomness), clock, faults);
+                settings.metadata(dataDirectory.path()), identity, settings.placement(randomness), clock, faultHandler);
     }
 
     private LeaseService newLeaseService() {
         LeaseService service = new LeaseService(
-                new LeaseService.Dependencies(store, transport, seen, restorer, data::isKept, loops.next(), clock),
+                new LeaseService.Dependencies(
+                        store,
+                        transport,
+                        failureDetector,
+                        restorer,
+                        dataDirectory::confirmOwnership,
+                        loops.next(),
+                        clock),
                 config.publishDeadline(),
                 config.netTickTime());
-        store.propagateWith(service);
+        store.setPropagation(service);
         return service;
     }
 
@@ -233,16 +241,21 @@ final class Broker implements MemberCommands.OpenBroker {
     private ForceBootMonitor recoverReplicas() {
         replicas.recover();
         if (settings.roster().members().size() > 1
-                && heldAtStart().values().stream().anyMatch(each -> each > 0)) {
-            storedAtStart = StoredMetadata.read(settings.metadata(data.path()));
+                && messageCountsAtStartup().values().stream().anyMatch(each -> each > 0)) {
+            metadataAtStartup = StoredMetadata.read(settings.metadata(dataDirectory.path()));
         }
 
-        return new ForceBootMonitor(store, replicas.found(), settings.roster(), settings.metadata(data.path()), others);
+        return new ForceBootMonitor(
+                store,
+                replicas.recoveredCounts(),
+                settings.roster(),
+                settings.metadata(dataDirectory.path()),
+                majorityFinder);
     }
 
     @Override
-    public ForceBootMonitor forceBoots() {
-        return forceBoots;
+    public ForceBootMonitor forceBootMonitor() {
+        return forceBootMonitor;
     }
 
     @Override
@@ -251,18 +264,18 @@ final class Broker implements MemberCommands.OpenBroker {
     }
 
     /** The number of messages in each stream of the journal at the start. */
-    Map<Long, Long> heldAtStart() {
-        return replicas.found().held();
+    Map<Long, Long> messageCountsAtStartup() {
+        return replicas.recoveredCounts().recoveredCounts();
     }
 
     /** The metadata of this node, and the queues that it has known since its start. */
-    StoredMetadata known() {
-        StoredMetadata now = StoredMetadata.of(store.cluster());
-        return metrics == null ? storedAtStart.plus(now) : now.plus(storedAtStart);
+    StoredMetadata mergedMetadata() {
+        StoredMetadata current = StoredMetadata.of(store.cluster());
+        return metrics == null ? metadataAtStartup.plus(current) : current.plus(metadataAtStartup);
     }
 
-    private <T extends AutoCloseable> T open(T part) {
-        return opened.add(part);
+    private <T extends AutoCloseable> T register(T resource) {
+        return resources.add(resource);
     }
 
     /** Joins the cluster and starts to serve. Blocks until AMQP listens. */
@@ -272,42 +285,42 @@ final class Broker implements MemberCommands.OpenBroker {
             return;
         }
         // The first user and the definitions come from the other nodes, so a witness needs no such settings.
-        Path file = config.isWitness() ? null : config.firstStart().definitions();
-        StartupDefinitions definitions = file == null ? null : StartupDefinitions.read(file);
+        Path definitionsFile = config.isWitness() ? null : config.bootstrap().definitions();
+        StartupDefinitions definitions = definitionsFile == null ? null : StartupDefinitions.read(definitionsFile);
         watchForceBoots();
-        FeatureFlagManager features = keepFeatures();
-        meetCluster();
+        FeatureFlagManager features = startFeatureFlagManager();
+        connectToCluster();
         if (!await(ClusterRestartDetector.run(store, transport, loops.next()), "the state of the other nodes")) {
             restorer.start();
         }
         if (!config.isWitness() && !store.cluster().isFormed()) {
-            await(store.propose(config.firstStart().form(definitions, randomness)), "the cluster to form");
+            await(store.propose(config.bootstrap().formCommand(definitions, randomness)), "the cluster to form");
         }
         metrics = new BrokerMetrics(
-                control.figures(),
+                controlContext.statistics(),
                 store,
                 replicas,
                 connections(),
                 journal,
-                parts.authenticator,
-                parts.bridges,
-                parts.links);
+                components.authenticator,
+                components.bridges,
+                components.links);
         startReplicas();
         restorer.start();
         store.addMajorityListener(new PauseController());
-        await(features.announced(), "the cluster to record this node's feature flags");
-        config.limits().applyTo(parts.memory, parts.disk);
+        await(features.whenAnnounced(), "the cluster to record this node's feature flags");
+        config.limits().applyTo(components.memoryMonitor, components.diskMonitor);
         if (!config.isWitness()) {
             // An alarm blocks the publishers of all nodes, which would not help a witness.
-            parts.disk.addListener(parts.alarms::diskIsLow);
-            parts.memory.addListener(parts.alarms::memoryIsHigh);
+            components.diskMonitor.addListener(components.alarms::setDiskAlarm);
+            components.memoryMonitor.addListener(components.alarms::setMemoryAlarm);
         }
-        parts.disk.start(faults);
-        parts.memory.start(faults);
-        diskDeadline.addListener(hangingDisk);
-        diskDeadline.start(faults);
-        open(data.startProbe(diskDeadline, faults));
-        await(new Maintenance(store, connections(), parts.planner, loops.next()).start(), "the maintenance state");
+        components.diskMonitor.start(faultHandler);
+        components.memoryMonitor.start(faultHandler);
+        diskStallDetector.addListener(diskStallHandler);
+        diskStallDetector.start(faultHandler);
+        register(dataDirectory.startProbe(diskStallDetector, faultHandler));
+        await(new Maintenance(store, connections(), components.planner, loops.next()).start(), "the maintenance state");
         if (config.isWitness()) {
             LOG.info(
                     "{} is a witness: it votes. Settings for clients, definitions and shovels have no effect here",
@@ -315,13 +328,16 @@ final class Broker implements MemberCommands.OpenBroker {
             return;
         }
         if (definitions != null) {
-            definitions.load(control);
-            control.timeline().changed(new TimelineEntry.Action("import", "definitions", "", String.valueOf(file)));
+            definitions.load(controlContext);
+            controlContext
+                    .timeline()
+                    .recordSettingsChange(
+                            new TimelineEntry.Action("import", "definitions", "", String.valueOf(definitionsFile)));
         }
-        parts.clients.start();
-        parts.bridges.start();
-        parts.startReplication();
-        UnsupportedPatternCheck.in(store.image()).forEach(LOG::warn);
+        components.clients.start();
+        components.bridges.start();
+        components.startReplication();
+        UnsupportedPatternCheck.findWarnings(store.image()).forEach(LOG::warn);
         LOG.info("{} accepts clients", config.nodeName());
     }
 
@@ -331,8 +347,8 @@ final class Broker implements MemberCommands.OpenBroker {
      */
     private void startInSafeMode() throws IOException, InterruptedException, ExecutionException {
         watchForceBoots();
-        keepFeatures();
-        meetCluster();
+        startFeatureFlagManager();
+        connectToCluster();
         LOG.warn(
                 "{} is in safe mode: it runs no queues, policies, shovels or links, and accepts no clients."
                         + " Remove the faulty definition, then restart it without LEVERET_SAFE_MODE",
@@ -340,20 +356,20 @@ final class Broker implements MemberCommands.OpenBroker {
     }
 
     private void watchForceBoots() {
-        forceBoots.leftBehind().thenAccept(restartReason::complete);
-        open(forceBoots).start(faults);
+        forceBootMonitor.leftBehind().thenAccept(restartReason::complete);
+        register(forceBootMonitor).start(faultHandler);
     }
 
-    private FeatureFlagManager keepFeatures() {
-        return open(
-                new FeatureFlagManager(store, new FeatureFile(data.path()), control.version(), config.zone(), faults));
+    private FeatureFlagManager startFeatureFlagManager() {
+        return register(new FeatureFlagManager(
+                store, new FeatureFile(dataDirectory.path()), controlContext.version(), config.zone(), faultHandler));
     }
 
-    private void meetCluster() throws IOException, InterruptedException, ExecutionException {
-        restartReason.thenAccept(reason -> abandoned.completeExceptionally(new IOException(reason.why())));
-        parts.alarms.listenTo(transport);
-        new ClusterConnector(settings, data, store, transport, progress, opened, faults)
-                .make(identity, seen, restartReason, abandoned);
+    private void connectToCluster() throws IOException, InterruptedException, ExecutionException {
+        restartReason.thenAccept(reason -> abortSignal.completeExceptionally(new IOException(reason.description())));
+        components.alarms.listenTo(transport);
+        new ClusterConnector(settings, dataDirectory, store, transport, progressExchange, resources, faultHandler)
+                .connect(identity, failureDetector, restartReason, abortSignal);
         leases.start();
     }
 
@@ -363,65 +379,66 @@ final class Broker implements MemberCommands.OpenBroker {
                     + " Start it as before and reset it, or remove it with" + " forget_cluster_node");
         }
         setAside.deleteLeftovers();
-        replicas.deliveredAtStop().takeFrom(data.path());
-        boolean isReturning = settings.metadata(data.path()).state().isReturning();
-        forceBoots.bringUp(
-                () -> replicas.sortOut(storedAtStart, isReturning, setAside),
+        replicas.deliveredIdsFile().loadAndDelete(dataDirectory.path());
+        boolean isReturning =
+                settings.metadata(dataDirectory.path()).readState().isReturning();
+        forceBootMonitor.startReplicas(
+                () -> replicas.applyRetention(metadataAtStartup, isReturning, setAside),
                 () -> await(replicas.start(), "the cluster to record this node as up"),
-                abandoned);
-        PlacementController placement = open(new PlacementController(
+                abortSignal);
+        PlacementController placement = register(new PlacementController(
                 store,
-                parts.alarms.exceptSuspended(seen),
+                components.alarms.excludingSuspended(failureDetector),
                 loops.next(),
                 clock,
-                PlacementSettings.standard(config.netTickTime()),
+                PlacementSettings.defaults(config.netTickTime()),
                 replicas::requestMove));
-        parts.planner.controller(placement);
+        components.planner.setController(placement);
         placement.start();
-        EarlyFailoverMonitor.watch(
+        EarlyFailoverMonitor.start(
                 store, transport, loops.next(), config.failover().leaderSilence());
         PlacementSyncTrigger.start(store, loops.next(), replicas::synchronise);
     }
 
     /** In place of {@link #start}: see {@link ClusterLeave#run}. The caller closes this broker with {@link #abandon}. */
-    Optional<List<QueueName>> leave(Duration within) throws IOException, InterruptedException {
-        keepFeatures();
-        return new ClusterLeave(store, replicas, others.client(), abandoned)
+    Optional<List<QueueName>> leave(Duration timeout) throws IOException, InterruptedException {
+        startFeatureFlagManager();
+        return new ClusterLeave(store, replicas, majorityFinder.client(), abortSignal)
                 .run(
                         () -> {
-                            meetCluster();
+                            connectToCluster();
                             startReplicas();
                         },
-                        within);
+                        timeout);
     }
 
     /** Does much of what {@link #start} does, and serves no client. */
-    void rehearse() throws IOException, InterruptedException, ExecutionException {
+    void warmUp() throws IOException, InterruptedException, ExecutionException {
         transport.start();
         await(store.start(), "the metadata");
     }
 
-    private <T> T await(CompletionStage<T> stage, String what) throws InterruptedException, ExecutionException {
-        new StartupWaiter(abandoned).until(stage, () -> what);
+    private <T> T await(CompletionStage<T> stage, String description) throws InterruptedException, ExecutionException {
+        new StartupWaiter(abortSignal).await(stage, () -> description);
         return stage.toCompletableFuture().get();
     }
 
     /** A node without a majority stops serving, because the other nodes may decide otherwise without it. */
     private final class PauseController implements MajorityListener {
         @Override
-        public void majorityLost() {
-            String reason = hangingDisk.isSuspended() ? DISK_HANGS : PAUSED;
+        public void onMajorityLost() {
+            String reason = diskStallHandler.isSuspended() ? DISK_STALLED_REASON : PAUSED_REASON;
             connections().refuseNew(reason);
             connections().closeAll(reason);
-            pauses.paused(true);
+            pauseListener.onPauseChanged(true);
             LOG.warn("{}", reason);
         }
 
         @Override
-        public void majorityBack() {
+        public void onMajorityRegained() {
             LOG.info("this node has regained a majority of the cluster, and resumes service");
-            connections().accept();
-            pauses.paused(false);
+            connections().resumeAccepting();
+            pauseListener.onPauseChanged(false);
         }
     }
 
@@ -435,56 +452,59 @@ final class Broker implements MemberCommands.OpenBroker {
         return store;
     }
 
-    ControlContext controlScope() {
-        return control;
+    ControlContext controlContext() {
+        return controlContext;
     }
 
     /** Hears of each operation on the disk. */
-    DiskStallDetector diskDeadline() {
-        return diskDeadline;
+    DiskStallDetector diskStallDetector() {
+        return diskStallDetector;
     }
 
     ConnectionRegistry connections() {
-        return parts.clients.connections();
+        return components.clients.connections();
     }
 
     /** Stops as planned: it closes client connections, hands over leaders, and records that this node left. */
     void stop() throws InterruptedException {
-        if (abandoned.isDone() || config.isSafeMode()) {
-            opened.close();
+        if (abortSignal.isDone() || config.isSafeMode()) {
+            resources.close();
             return;
         }
-        connections().refuseForGood(STOPPING);
-        control.timeline().stopping();
+        connections().refusePermanently(SHUTDOWN_REASON);
+        controlContext.timeline().recordStopping();
         // A client that does not answer must not delay the handover of leaders.
-        waitFor(connections().closeAll(STOPPING), CLIENTS_GONE_WITHIN, "some clients did not disconnect");
-        new SyncBeforeStop(store, replicas, clock).await(config.limits().stopSync());
-        waitFor(replicas.endDeliveries(), CLIENTS_GONE_WITHIN, "some queues did not stop delivering");
+        awaitOrWarn(connections().closeAll(SHUTDOWN_REASON), CLIENT_CLOSE_TIMEOUT, "some clients did not disconnect");
+        new SyncBeforeStop(store, replicas, clock).await(config.limits().stopSyncTimeout());
+        awaitOrWarn(replicas.stopDeliveries(), CLIENT_CLOSE_TIMEOUT, "some queues did not stop delivering");
         // The others end their links to a node that has left.
-        waitFor(progress.lastRound(), MARKS_WITHIN, "the progress of the other nodes was not saved");
+        awaitOrWarn(
+                progressExchange.runFinalRound(),
+                PROGRESS_EXCHANGE_TIMEOUT,
+                "the progress of the other nodes was not saved");
         if (store.hasMajority()) {
-            waitFor(
-                    replicas.stop(MOVE_WITHIN.toNanos(), leases::release),
-                    MOVE_WITHIN.multipliedBy(2),
+            awaitOrWarn(
+                    replicas.stop(LEADER_MOVE_TIMEOUT.toNanos(), leases::release),
+                    LEADER_MOVE_TIMEOUT.multipliedBy(2),
                     "some queue leaders were not transferred");
         }
 
-        replicas.deliveredAtStop().storeIn(data.path());
-        opened.close();
+        replicas.deliveredIdsFile().save(dataDirectory.path());
+        resources.close();
     }
 
-    private static void waitFor(CompletionStage<?> stage, Duration longest, String otherwise)
+    private static void awaitOrWarn(CompletionStage<?> stage, Duration timeout, String warning)
             throws InterruptedException {
         try {
-            stage.toCompletableFuture().get(longest.toMillis(), TimeUnit.MILLISECONDS);
+            stage.toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("shutdown: {} ({})", otherwise, Causes.describe(e));
+            LOG.warn("shutdown: {} ({})", warning, Causes.describe(e));
         }
     }
 
     /** Aborts a start that is under way. A blocked {@link #start} fails. */
     void abandon() {
-        abandoned.completeExceptionally(new IllegalStateException("the start was aborted"));
-        opened.close();
+        abortSignal.completeExceptionally(new IllegalStateException("the start was aborted"));
+        resources.close();
     }
 }

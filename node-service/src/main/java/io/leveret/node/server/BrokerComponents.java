@@ -65,14 +65,14 @@ import java.util.function.Supplier;
  * Wires the parts that serve clients and the control API. It starts none of them: {@link Broker} does, in its order.
  */
 final class BrokerComponents {
-    private static final int HASHING_WAITING_MAX = 1_000;
+    private static final int MAX_PENDING_HASHES = 1_000;
     private static final int HASHING_THREADS = 2;
     private static final int MAX_PENDING_SPOOL_OPERATIONS = 1 << 16;
     /** The alarm must come while the journal has space to release its log, which takes some log files. */
-    private static final long DISK_LOW_BYTES = 1L << 30;
+    private static final long DEFAULT_DISK_FREE_LIMIT_BYTES = 1L << 30;
 
     /** Each waiting task holds a page of messages. */
-    private static final int CHECKSUMS_WAITING_MAX = 4;
+    private static final int MAX_PENDING_CHECKSUMS = 4;
 
     /** What the parts are built on: the storage and the links of a node, already open. */
     record Dependencies(
@@ -82,7 +82,7 @@ final class BrokerComponents {
             MetadataStore store,
             Supplier<Set<NodeName>> voters,
             Journal journal,
-            DiskStallDetector diskDeadline,
+            DiskStallDetector diskStallDetector,
             PeerTransport transport,
             LocalReplicas replicas,
             SetAsideStore setAside,
@@ -91,89 +91,97 @@ final class BrokerComponents {
             NodeClock clock,
             Randomness randomness) {}
 
-    final Dependencies base;
+    final Dependencies dependencies;
     final ClusterQueueDirectory queues;
     final VirtualHosts vhosts;
     final Authenticator authenticator;
     final Permissions permissions;
     final ClientServer clients;
-    final DiskSpaceMonitor disk;
-    final MemoryMonitor memory;
+    final DiskSpaceMonitor diskMonitor;
+    final MemoryMonitor memoryMonitor;
     final ClusterAlarms alarms;
     final BrokerEvents events;
     final Timeline timeline;
     final BridgeManager bridges;
     final ReplicationLinks links;
-    final ClusterPairManager pairs;
+    final ClusterPairManager pairManager;
     final ClusterPlanner planner = new ClusterPlanner();
     final MessagePool pool = new MessagePool(this::poolBytes);
 
-    /** @param opened takes the parts that must be closed */
-    BrokerComponents(Dependencies base, AmqpServerConfig listeners, CloseStack opened, FaultHandler faults)
+    /** @param resources takes the parts that must be closed */
+    BrokerComponents(
+            Dependencies dependencies, AmqpServerConfig amqpConfig, CloseStack resources, FaultHandler faultHandler)
             throws IOException {
-        this.base = base;
-        NodeConfig config = base.config();
-        MetadataStore store = base.store();
-        PeerTransport transport = base.transport();
-        EventLoops loops = base.loops();
-        NodeClock clock = base.clock();
+        this.dependencies = dependencies;
+        NodeConfig config = dependencies.config();
+        MetadataStore store = dependencies.store();
+        PeerTransport transport = dependencies.transport();
+        EventLoops loops = dependencies.loops();
+        NodeClock clock = dependencies.clock();
         queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                 store,
-                base.replicas(),
+                dependencies.replicas(),
                 transport,
                 loops.next(),
                 clock,
                 config.publishDeadline().toNanos()));
-        ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), base.randomness());
+        ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), dependencies.randomness());
         vhosts = new VirtualHosts(
-                new VhostServices(store, queues, loops.next(), base.randomness(), publishing(replies)));
+                new VhostServices(store, queues, loops.next(), dependencies.randomness(), newPublishServices(replies)));
         permissions = new Permissions(store);
-        WorkerPool hashing = opened.add(new WorkerPool("hashing", HASHING_THREADS, HASHING_WAITING_MAX));
-        authenticator = opened.add(new Authenticator(permissions, hashing, config.auth(), clock, loops.next()));
-        base.replicas().deadLetterThrough(new DeadLetterRouter(vhosts, store, clock)::sinkOf);
-        ClusterUsage usage = new ClusterUsage(() -> othersWithClients(store));
-        LinkServices linked = linkServices(opened);
-        links = new ReplicationLinks(linked);
-        pairs = new ClusterPairManager(linked, opened.add(new LinkServer(linked)), links);
-        disk = opened.add(DiskSpaceMonitor.ofFolder(base.data(), DISK_LOW_BYTES));
-        SendSpool spool = newSendSpool(opened);
-        clients = opened.add(new ClientServer(
-                listeners.limits(),
-                listeners.ownerPrefix(),
-                new BrokerServices(vhosts, authenticator, permissions, usage, pool, spool, base.journal()::isCongested),
+        WorkerPool hashingPool = resources.add(new WorkerPool("hashing", HASHING_THREADS, MAX_PENDING_HASHES));
+        authenticator = resources.add(new Authenticator(permissions, hashingPool, config.auth(), clock, loops.next()));
+        dependencies.replicas().setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, clock)::createSink);
+        ClusterUsage usage = new ClusterUsage(() -> peersWithClients(store));
+        LinkServices linkServices = newLinkServices(resources);
+        links = new ReplicationLinks(linkServices);
+        pairManager = new ClusterPairManager(linkServices, resources.add(new LinkServer(linkServices)), links);
+        diskMonitor = resources.add(DiskSpaceMonitor.ofDirectory(dependencies.data(), DEFAULT_DISK_FREE_LIMIT_BYTES));
+        SendSpool spool = newSendSpool(resources);
+        clients = resources.add(new ClientServer(
+                amqpConfig.limits(),
+                amqpConfig.ownerPrefix(),
+                new BrokerServices(
+                        vhosts, authenticator, permissions, usage, pool, spool, dependencies.journal()::isCongested),
                 loops,
                 clock,
-                faults));
-        clients.serve(new AmqpProtocol(listeners, pairs::answer));
+                faultHandler));
+        clients.addProtocol(new AmqpProtocol(amqpConfig, pairManager::handle));
         clients.shareHeapWith(this::definitionBytes);
-        store.limits().shareHeapWith(clients::clientBytes);
+        store.limits().shareHeapWith(clients::clientHeapBytes);
         queues.limitPublisherState(() -> HeapBudget.publisherStateLimit(objectBytes(), HeapBudget.heapBytes()));
         MemoryWaitLogger.start(pool, clients.connections(), loops.all().get(0));
         usage.listenTo(transport, loops.next(), clients.connections());
-        clients.connections().forgetDeletedExchanges(store);
+        clients.connections().pruneDeletedExchanges(store);
         SafetyLog.start(
                 store,
-                queue -> base.replicas().status(queue).thenApply(status -> status == null ? 0 : status.lacking()),
+                queue -> dependencies
+                        .replicas()
+                        .status(queue)
+                        .thenApply(status -> status == null ? 0 : status.leaderMissingCount()),
                 loops.all().get(0));
         store.addListener(new ConnectionEvictor(clients.connections(), store));
-        memory = opened.add(new MemoryMonitor());
-        alarms = new ClusterAlarms(config.nodeName(), loops.next(), clients.connections(), base.replicas());
+        memoryMonitor = resources.add(new MemoryMonitor());
+        alarms = new ClusterAlarms(config.nodeName(), loops.next(), clients.connections(), dependencies.replicas());
         events = new BrokerEvents(store, clock, vhosts::publishEvent);
         clients.connections().publishEvents(events);
         alarms.publishEvents(events);
-        timeline = opened.add(newTimeline(faults));
-        alarms.recordIn(timeline);
-        bridges = opened.add(newBridges());
-        opened.add(links);
-        opened.add(pairs);
+        timeline = resources.add(newTimeline(faultHandler));
+        alarms.recordTo(timeline);
+        bridges = resources.add(newBridges());
+        resources.add(links);
+        resources.add(pairManager);
     }
 
-    private SendSpool newSendSpool(CloseStack opened) throws IOException {
+    private SendSpool newSendSpool(CloseStack resources) throws IOException {
         DeliveryMemory deliveries = new DeliveryMemory(pool);
-        base.replicas().setDeliveryMemory(deliveries);
-        WorkerPool worker = opened.add(new WorkerPool("send-spool", 1, MAX_PENDING_SPOOL_OPERATIONS));
-        SendSpool spool = opened.add(new SendSpool(
-                deliveries, base.data().resolve("send-spool"), worker, () -> disk.freeBytes() - disk.lowBytes()));
+        dependencies.replicas().setDeliveryMemory(deliveries);
+        WorkerPool worker = resources.add(new WorkerPool("send-spool", 1, MAX_PENDING_SPOOL_OPERATIONS));
+        SendSpool spool = resources.add(new SendSpool(
+                deliveries,
+                dependencies.data().resolve("send-spool"),
+                worker,
+                () -> diskMonitor.freeBytes() - diskMonitor.limitBytes()));
         spool.clear();
         return spool;
     }
@@ -181,83 +189,93 @@ final class BrokerComponents {
     /** Called when this node serves clients. */
     void startReplication() {
         links.start();
-        pairs.start();
+        pairManager.start();
     }
 
     private long definitionBytes() {
-        return base.store().limits().used(base.store().cluster());
+        return dependencies.store().limits().usedBytes(dependencies.store().cluster());
     }
 
     private long objectBytes() {
-        return definitionBytes() + clients.clientBytes();
+        return definitionBytes() + clients.clientHeapBytes();
     }
 
     private long poolBytes() {
-        return HeapBudget.messagesBeside(objectBytes(), HeapBudget.heapBytes());
+        return HeapBudget.messagePoolLimit(objectBytes(), HeapBudget.heapBytes());
     }
 
     /** It lies beside the metadata, because a node that leaves its cluster must lose both. */
-    private Timeline newTimeline(FaultHandler faults) {
-        Path file = MetadataDirectory.in(base.data()).resolve("timeline");
+    private Timeline newTimeline(FaultHandler faultHandler) {
+        Path file = MetadataDirectory.resolve(dependencies.data()).resolve("timeline");
         PeerControlClient peers = new PeerControlClient(
-                new ControlSignature(base.config().secret()),
-                base.clock(),
-                base.randomness(),
-                base.config().isTlsRequired());
+                new ControlSignature(dependencies.config().secret()),
+                dependencies.clock(),
+                dependencies.randomness(),
+                dependencies.config().isTlsRequired());
         return new Timeline(
-                new Timeline.Dependencies(file, base.clusterId(), base.store(), peers, base.clock(), base.randomness()),
-                faults);
+                new Timeline.Dependencies(
+                        file,
+                        dependencies.clusterId(),
+                        dependencies.store(),
+                        peers,
+                        dependencies.clock(),
+                        dependencies.randomness()),
+                faultHandler);
     }
 
-    private PublishServices publishing(ClusterReplies replies) {
+    private PublishServices newPublishServices(ClusterReplies replies) {
         return new PublishServices(
-                base.config().nodeName().value(),
-                base.config().limits().server().messageBytesMax(),
+                dependencies.config().nodeName().value(),
+                dependencies.config().limits().server().maxMessageBytes(),
                 replies,
-                vhost -> clients.connections().blockedBy(vhost),
-                (vhost, exchange, copies) -> clients.connections().published(vhost, exchange, copies),
+                vhost -> clients.connections().blockedReason(vhost),
+                (vhost, exchange, copies) -> clients.connections().recordPublish(vhost, exchange, copies),
                 pool);
     }
 
-    private LinkServices linkServices(CloseStack opened) {
-        WorkerPool checksums = opened.add(new WorkerPool("checksums", 1, CHECKSUMS_WAITING_MAX));
-        SerialExecutor loop = base.loops().next();
+    private LinkServices newLinkServices(CloseStack resources) {
+        WorkerPool checksumPool = resources.add(new WorkerPool("checksums", 1, MAX_PENDING_CHECKSUMS));
+        SerialExecutor loop = dependencies.loops().next();
         return new LinkServices(
-                base.store(),
-                new QueueCopyDispatcher(base.config().nodeName(), base.replicas(), base.transport(), loop, checksums)
-                        ::ask,
-                base.setAside(),
+                dependencies.store(),
+                new QueueCopyDispatcher(
+                        dependencies.config().nodeName(),
+                        dependencies.replicas(),
+                        dependencies.transport(),
+                        loop,
+                        checksumPool)::dispatch,
+                dependencies.setAside(),
                 pool,
-                () -> clients.connections().alarm(),
+                () -> clients.connections().alarmReason(),
                 loop,
-                base.clock(),
-                base.randomness());
+                dependencies.clock(),
+                dependencies.randomness());
     }
 
     private BridgeManager newBridges() {
-        SerialExecutor loop = base.loops().next();
+        SerialExecutor loop = dependencies.loops().next();
         return new BridgeManager(
                 new BridgeManager.Dependencies(
-                        base.store(),
+                        dependencies.store(),
                         vhosts,
                         permissions,
-                        base.config().limits().server().messageBytesMax(),
+                        dependencies.config().limits().server().maxMessageBytes(),
                         pool,
-                        base.data(),
+                        dependencies.data(),
                         loop,
-                        base.clock(),
-                        base.randomness()),
+                        dependencies.clock(),
+                        dependencies.randomness()),
                 List.of(
-                        new ShovelPlanner(base.store(), loop),
-                        new StaticShovelPlanner(base.config().shovels()),
+                        new ShovelPlanner(dependencies.store(), loop),
+                        new StaticShovelPlanner(dependencies.config().shovels()),
                         new FederationPlanner(),
                         new MigrationPlanner()));
     }
 
     /** The other nodes of the cluster that may have clients. */
-    static List<NodeName> othersWithClients(MetadataStore store) {
+    static List<NodeName> peersWithClients(MetadataStore store) {
         return store.cluster().nodes().values().stream()
-                .filter(each -> !each.isWitness())
+                .filter(node -> !node.isWitness())
                 .map(ClusterNode::name)
                 .filter(name -> !name.equals(store.localNode()))
                 .toList();

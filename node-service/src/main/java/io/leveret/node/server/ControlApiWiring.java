@@ -49,99 +49,106 @@ final class ControlApiWiring {
     private ControlApiWiring() {}
 
     /** Gives the control API its view of the parts, and lets the bridges import definitions through it. */
-    static ControlContext connect(BrokerComponents parts) {
-        ControlContext scope = scope(parts.base.config(), parts.base, parts);
-        parts.bridges.followDefinitions(new DefinitionSync(scope));
-        parts.bridges.migrationRounds().repeat(new MigrationDefinitionSync(scope)::follow);
-        return scope;
+    static ControlContext connect(BrokerComponents components) {
+        ControlContext context = createContext(components.dependencies.config(), components.dependencies, components);
+        components.bridges.setDefinitionsImporter(new DefinitionSync(context));
+        components.bridges.migrationSync().setTask(new MigrationDefinitionSync(context)::sync);
+        return context;
     }
 
-    private static ControlContext scope(NodeConfig config, BrokerComponents.Dependencies base, BrokerComponents parts) {
-        NodeInfo facts = new NodeInfo(
+    private static ControlContext createContext(
+            NodeConfig config, BrokerComponents.Dependencies dependencies, BrokerComponents components) {
+        NodeInfo nodeInfo = new NodeInfo(
                 config.nodeName().value(),
-                base.version(),
-                config.data(),
+                dependencies.version(),
+                config.dataDirectory(),
                 List.of(NodeLog.location()),
                 config.stomp().plugins(),
                 (int) config.netTickTime().toSeconds(),
-                base.clock().nanoTime(),
-                parts.memory::isHigh,
-                parts.memory::usedBytes,
-                parts.memory::limitBytes,
-                parts.disk::isLow,
-                base.diskDeadline()::isHanging,
-                parts.disk::freeBytes,
-                parts.disk::lowBytes,
-                base.replicas().budget()::bytes,
-                base.journal()::statistics);
-        QueueChurn churn = new QueueChurn(config.nodeName(), parts.vhosts::queueDeclares);
-        base.store().addListener(churn);
-        LocalStatistics figures = new LocalStatistics(
-                facts,
-                parts.clients.connections(),
-                parts.queues,
+                dependencies.clock().nanoTime(),
+                components.memoryMonitor::isHigh,
+                components.memoryMonitor::usedBytes,
+                components.memoryMonitor::limitBytes,
+                components.diskMonitor::isLow,
+                dependencies.diskStallDetector()::isStalled,
+                components.diskMonitor::freeBytes,
+                components.diskMonitor::limitBytes,
+                dependencies.replicas().budget()::bytes,
+                dependencies.journal()::statistics);
+        QueueChurn churn = new QueueChurn(config.nodeName(), components.vhosts::queueDeclareCount);
+        dependencies.store().addListener(churn);
+        LocalStatistics statistics = new LocalStatistics(
+                nodeInfo,
+                components.clients.connections(),
+                components.queues,
                 churn,
-                base.clock(),
-                () -> !base.store().hasMajority());
+                dependencies.clock(),
+                () -> !dependencies.store().hasMajority());
         return new ControlContext(
-                base.store(),
-                base.voters(),
-                startLinkMonitor(base, parts),
-                parts.vhosts,
-                parts.queues,
-                parts.authenticator,
-                parts.permissions,
-                figures,
-                new ReplicatedQueues(base.replicas()),
-                new AlarmThresholds(parts.memory, parts.disk),
-                parts.clients.connections()::closeConnection,
-                parts.planner,
-                new MessageMoveManager(config.nodeName(), base.store(), base.clock(), parts.vhosts, parts.pool),
-                parts.bridges,
-                parts.links,
-                parts.pairs,
+                dependencies.store(),
+                dependencies.voters(),
+                startLinkMonitor(dependencies, components),
+                components.vhosts,
+                components.queues,
+                components.authenticator,
+                components.permissions,
+                statistics,
+                new ReplicatedQueues(dependencies.replicas()),
+                new AlarmThresholds(components.memoryMonitor, components.diskMonitor),
+                components.clients.connections()::closeConnection,
+                components.planner,
+                new MessageMoveManager(
+                        config.nodeName(),
+                        dependencies.store(),
+                        dependencies.clock(),
+                        components.vhosts,
+                        components.pool),
+                components.bridges,
+                components.links,
+                components.pairManager,
                 config.shovels(),
-                config.firstStart().newVhosts(),
-                new NodeListeners(clientListeners(config), otherListeners(config), parts.clients),
-                parts.events,
-                parts.timeline,
-                config.shown(),
+                config.bootstrap().vhostInitializer(),
+                new NodeListeners(clientListeners(config), otherListeners(config), components.clients),
+                components.events,
+                components.timeline,
+                config.redactedVariables(),
                 () -> certificates(config),
-                base.version(),
-                base.randomness(),
-                parts.pool,
-                base.loops().next());
+                dependencies.version(),
+                dependencies.randomness(),
+                components.pool,
+                dependencies.loops().next());
     }
 
-    private static LinkMonitor startLinkMonitor(BrokerComponents.Dependencies base, BrokerComponents parts) {
+    private static LinkMonitor startLinkMonitor(
+            BrokerComponents.Dependencies dependencies, BrokerComponents components) {
         return LinkMonitor.start(
-                base.store(),
-                base.voters(),
-                base.transport(),
-                parts.queues::hasClientsOfLeadersOn,
-                base.loops().next());
+                dependencies.store(),
+                dependencies.voters(),
+                dependencies.transport(),
+                components.queues::usesQueuesLedBy,
+                dependencies.loops().next());
     }
 
     private static List<ListenerCertificates> certificates(NodeConfig config) {
-        List<ListenerCertificates> all = new ArrayList<>();
-        for (ClientListener each : ClientListener.allOf(config)) {
-            TlsFiles files = each.files();
+        List<ListenerCertificates> certificates = new ArrayList<>();
+        for (ClientListener listener : ClientListener.allOf(config)) {
+            TlsFiles files = listener.files();
             if (files != null) {
-                Path authorities = files.authorities();
-                all.add(new ListenerCertificates(
-                        each.protocol(),
-                        address(each.address()),
-                        each.address().getPort(),
+                Path caFile = files.authorities();
+                certificates.add(new ListenerCertificates(
+                        listener.protocol(),
+                        formatAddress(listener.address()),
+                        listener.address().getPort(),
                         files.certificate().toString(),
                         CertificateExpiry.ofChain(files),
-                        authorities == null ? "" : authorities.toString(),
+                        caFile == null ? "" : caFile.toString(),
                         CertificateExpiry.ofAuthorities(files)));
             }
         }
-        return all;
+        return certificates;
     }
 
-    private static String address(InetSocketAddress listener) {
+    private static String formatAddress(InetSocketAddress listener) {
         return listener.getAddress().isAnyLocalAddress()
                 ? "::"
                 : listener.getAddress().getHostAddress();
@@ -151,73 +158,77 @@ final class ControlApiWiring {
         return config.isWitness() || config.isSafeMode()
                 ? List.of()
                 : ClientListener.allOf(config).stream()
-                        .map(each -> new ListenerView(
+                        .map(listener -> new ListenerView(
                                 config.nodeName().value(),
-                                each.protocol(),
-                                address(each.address()),
-                                each.address().getPort()))
+                                listener.protocol(),
+                                formatAddress(listener.address()),
+                                listener.address().getPort()))
                         .toList();
     }
 
     private static List<ListenerView> otherListeners(NodeConfig config) {
         String node = config.nodeName().value();
-        String inner = config.clusterInterface();
+        String clusterAddress = config.clusterInterface();
         List<ListenerView> listeners = new ArrayList<>();
-        listeners.add(new ListenerView(node, "clustering", inner, config.self().linkPort()));
-        listeners.add(new ListenerView(node, "http", inner, config.self().controlPort()));
-        for (MetricsEndpoint each : config.metrics()) {
+        listeners.add(new ListenerView(
+                node, "clustering", clusterAddress, config.self().linkPort()));
+        listeners.add(
+                new ListenerView(node, "http", clusterAddress, config.self().controlPort()));
+        for (MetricsEndpoint endpoint : config.metrics()) {
             listeners.add(new ListenerView(
                     node,
-                    each.protocol(),
-                    address(each.address()),
-                    each.address().getPort()));
+                    endpoint.protocol(),
+                    formatAddress(endpoint.address()),
+                    endpoint.address().getPort()));
         }
         return List.copyOf(listeners);
     }
 
     /** The configured ports, of which those for clients can be suspended. */
-    private record NodeListeners(List<ListenerView> forClients, List<ListenerView> others, ClientServer clients)
+    private record NodeListeners(
+            List<ListenerView> clientListeners, List<ListenerView> otherListeners, ClientServer clients)
             implements ControlContext.Listeners {
         @Override
-        public List<ListenerView> open() {
-            Stream<ListenerView> bound = forClients.stream()
-                    .filter(each -> each.protocol().startsWith("amqp") || !clients.hasFailed(each.port()));
-            return areSuspended()
-                    ? others
-                    : Stream.concat(bound, others.stream()).toList();
+        public List<ListenerView> openListeners() {
+            Stream<ListenerView> bound = clientListeners.stream()
+                    .filter(listener ->
+                            listener.protocol().startsWith("amqp") || !clients.failedToBind(listener.port()));
+            return isSuspended()
+                    ? otherListeners
+                    : Stream.concat(bound, otherListeners.stream()).toList();
         }
 
         @Override
-        public boolean areSuspended() {
+        public boolean isSuspended() {
             return clients.isSuspended();
         }
 
         @Override
-        public void setSuspended(boolean areSuspended) {
-            clients.setSuspended(areSuspended);
+        public void setSuspended(boolean isSuspended) {
+            clients.setSuspended(isSuspended);
         }
     }
 
     /** Changes the limits of this node's alarms. */
     private record AlarmThresholds(MemoryMonitor memory, DiskSpaceMonitor disk) implements ControlContext.Thresholds {
         @Override
-        public void memoryFraction(double fraction) {
+        public void setMemoryLimitFraction(double fraction) {
             memory.setFraction(fraction);
         }
 
         @Override
-        public void memoryBytes(long bytes) {
+        public void setMemoryLimitBytes(long bytes) {
             memory.setLimitBytes(bytes);
         }
 
         @Override
-        public void diskBytes(long bytes) {
-            disk.setLowBytes(bytes);
+        public void setDiskLimitBytes(long bytes) {
+            disk.setLimitBytes(bytes);
         }
 
         @Override
-        public void diskFraction(double fraction) {
-            disk.setLowBytes((long) (memory.physicalBytes() * fraction));
+        public void setDiskLimitFraction(double fraction) {
+            disk.setLimitBytes((long) (memory.physicalBytes() * fraction));
         }
     }
 
@@ -225,13 +236,13 @@ final class ControlApiWiring {
     private record ReplicatedQueues(LocalReplicas replicas) implements LocalLeaders {
         @Override
         public List<QueueFault> faults() {
-            return replicas.faults().stream()
-                    .map(each -> new QueueFault(
-                            each.queue().vhost().value(),
-                            each.queue().value(),
-                            each.isDown(),
-                            each.isBroken(),
-                            each.reason(),
+            return replicas.failures().stream()
+                    .map(problem -> new QueueFault(
+                            problem.queue().vhost().value(),
+                            problem.queue().value(),
+                            problem.isDown(),
+                            problem.isBroken(),
+                            problem.reason(),
                             false))
                     .toList();
         }
@@ -242,7 +253,7 @@ final class ControlApiWiring {
         }
 
         @Override
-        public CompletionStage<Boolean> cancelSynchronising(QueueName queue) {
+        public CompletionStage<Boolean> cancelSync(QueueName queue) {
             return replicas.cancelSynchronise(queue);
         }
 
@@ -252,8 +263,8 @@ final class ControlApiWiring {
         }
 
         @Override
-        public CompletionStage<QueuePage> page(QueuePage.Cursor from) {
-            return QueuePage.read(replicas.replica(from.incarnation()), from);
+        public CompletionStage<QueuePage> readPage(QueuePage.Cursor cursor) {
+            return QueuePage.read(replicas.replica(cursor.incarnation()), cursor);
         }
 
         @Override
@@ -262,7 +273,7 @@ final class ControlApiWiring {
         }
 
         @Override
-        public CompletionStage<Map<NodeName, MirrorProgress>> mirrors(QueueName queue) {
+        public CompletionStage<Map<NodeName, MirrorProgress>> mirrorProgress(QueueName queue) {
             return replicas.status(queue).thenApply(ReplicatedQueues::progress);
         }
 
@@ -272,7 +283,7 @@ final class ControlApiWiring {
         }
 
         @Override
-        public @Nullable SerialExecutor loop(QueuePlacement queue) {
+        public @Nullable SerialExecutor eventLoop(QueuePlacement queue) {
             LocalReplica replica = replicas.replica(queue.incarnation());
             return replica == null ? null : replica.executor().loop();
         }
@@ -281,8 +292,8 @@ final class ControlApiWiring {
             Map<NodeName, MirrorProgress> byNode = new HashMap<>();
             if (status != null) {
                 status.mirrors().forEach(mirror -> byNode.put(mirror.node(), progress(status, mirror)));
-                if (status.lacking() > 0) {
-                    byNode.put(status.leader(), new MirrorProgress(status.lacking(), null, false, null));
+                if (status.leaderMissingCount() > 0) {
+                    byNode.put(status.leader(), new MirrorProgress(status.leaderMissingCount(), null, false, null));
                 }
             }
             return byNode;
@@ -291,12 +302,12 @@ final class ControlApiWiring {
         private static MirrorProgress progress(ReplicationStatus status, ReplicationStatus.Mirror mirror) {
             SyncView sync = mirror.isSynchronising()
                     ? new SyncView(
-                            Math.max(0, status.held() - mirror.missing()),
-                            status.held(),
-                            mirror.bytesLeft(),
+                            Math.max(0, status.messageCount() - mirror.missingCount()),
+                            status.messageCount(),
+                            mirror.remainingBytes(),
                             mirror.bytesPerSecond())
                     : null;
-            return new MirrorProgress(mirror.missing(), sync, false, null);
+            return new MirrorProgress(mirror.missingCount(), sync, false, null);
         }
     }
 }

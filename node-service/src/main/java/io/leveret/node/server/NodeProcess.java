@@ -58,66 +58,68 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
 
     private final NodeConfig config;
-    private final FaultHandler faults;
+    private final FaultHandler faultHandler;
     private final String version;
     private final @Nullable TlsMaterial tls;
     private final Object lock = new Object();
     private final ProcessState state;
     private final NodeClock clock = new SystemClock();
     private final Randomness randomness = new SecureRandomness();
-    private final DataDirectory ownData;
-    private final ClusterJoin entry;
+    private final DataDirectory dataDirectory;
+    private final ClusterJoin clusterJoin;
     private final SetAsideStore setAside;
-    private final DataDirectoryReset folder;
-    private final DataDirectoryCheck admission;
+    private final DataDirectoryReset directoryReset;
+    private final DataDirectoryCheck directoryCheck;
     private final MemberCommands commands;
-    private final BlockingThread restarts;
-    private final CompletableFuture<Boolean> hasRun = new CompletableFuture<>();
+    private final BlockingThread restartThread;
+    private final CompletableFuture<Boolean> initialStartFuture = new CompletableFuture<>();
     private volatile @Nullable Broker broker;
-    private volatile @Nullable Standby waiting;
+    private volatile @Nullable Standby waitingStandby;
     /** Aborts a start that is under way, because it may wait for other nodes for as long as they are down. */
-    private volatile boolean isStopAsked;
+    private volatile boolean isStopRequested;
 
     /**
      * @param tls null when TLS is not configured
-     * @param readiness receives whether clients can be served
+     * @param readinessListener receives whether clients can be served
      */
     public NodeProcess(
             NodeConfig config,
-            FaultHandler faults,
+            FaultHandler faultHandler,
             String version,
             @Nullable TlsMaterial tls,
-            Consumer<Boolean> readiness) {
+            Consumer<Boolean> readinessListener) {
         this.config = config;
-        this.faults = faults;
+        this.faultHandler = faultHandler;
         this.version = version;
         this.tls = tls;
-        this.state = new ProcessState(readiness);
-        this.restarts = new BlockingThread("restart", fault -> faults.fatal(String.valueOf(fault.getMessage()), fault));
-        this.ownData = new DataDirectory(config.data(), null);
-        this.entry = new ClusterJoin(config, clock, randomness, () -> isStopAsked);
-        this.setAside = new SetAsideStore(config.data(), clock);
-        this.folder = new DataDirectoryReset(config, entry, setAside, faults, version);
-        this.admission = new DataDirectoryCheck(config, entry, folder, clock);
-        this.commands = new MemberCommands(config, version, this, state, entry, folder, admission);
+        this.state = new ProcessState(readinessListener);
+        this.restartThread = new BlockingThread(
+                "restart", error -> faultHandler.onFatalError(String.valueOf(error.getMessage()), error));
+        this.dataDirectory = new DataDirectory(config.dataDirectory(), null);
+        this.clusterJoin = new ClusterJoin(config, clock, randomness, () -> isStopRequested);
+        this.setAside = new SetAsideStore(config.dataDirectory(), clock);
+        this.directoryReset = new DataDirectoryReset(config, clusterJoin, setAside, faultHandler, version);
+        this.directoryCheck = new DataDirectoryCheck(config, clusterJoin, directoryReset, clock);
+        this.commands = new MemberCommands(config, version, this, state, clusterJoin, directoryReset, directoryCheck);
     }
 
     @Override
-    public @Nullable ControlContext scope() {
-        Broker running = broker;
-        return running == null || state.isStarting() ? null : running.controlScope();
+    public @Nullable ControlContext context() {
+        Broker currentBroker = broker;
+        return currentBroker == null || state.isStarting() ? null : currentBroker.controlContext();
     }
 
     /** In any state of the broker. Empty if their folder cannot be read. */
-    public Optional<Long> messagesSetAside() {
-        return Optional.ofNullable(setAside.glance())
-                .map(all -> all.stream().mapToLong(SetAsideQueue::messages).sum());
+    public Optional<Long> setAsideMessageCount() {
+        return Optional.ofNullable(setAside.listWithTimeout())
+                .map(queues ->
+                        queues.stream().mapToLong(SetAsideQueue::messages).sum());
     }
 
     /** Empty while the broker is stopped or starting. */
     public Optional<BrokerMetrics> metrics() {
-        Broker running = broker;
-        return running == null || state.isStarting() ? Optional.empty() : running.metrics();
+        Broker currentBroker = broker;
+        return currentBroker == null || state.isStarting() ? Optional.empty() : currentBroker.metrics();
     }
 
     @Override
@@ -135,7 +137,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         synchronized (lock) {
             startUnlessStopped();
         }
-        hasRun.join();
+        initialStartFuture.join();
     }
 
     private void startUnlessStopped() {
@@ -144,7 +146,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         } catch (NodeRemovedException e) {
             LOG.error("{}", e.getMessage());
         } catch (IllegalStateException e) {
-            if (!isStopAsked) {
+            if (!isStopRequested) {
                 throw e;
             }
             LOG.info("the broker was stopped during startup");
@@ -158,67 +160,68 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
                 return;
             }
             boolean isRunning = false;
-            Broker started = null;
+            Broker newBroker = null;
             try {
                 do {
-                    started = open();
-                    broker = started;
-                    if (isStopAsked) {
+                    newBroker = createBroker();
+                    broker = newBroker;
+                    if (isStopRequested) {
                         throw new IllegalStateException("the broker was stopped during startup");
                     }
-                } while (!start(started));
+                } while (!tryStart(newBroker));
                 isRunning = true;
             } catch (IOException | ExecutionException e) {
                 throw new IllegalStateException(e.getMessage(), e);
             } catch (InterruptedException e) {
-                Interruption.keep();
+                Interruption.restore();
                 throw new IllegalStateException("interrupted during startup", e);
             } finally {
                 if (!isRunning) {
-                    state.stopped();
+                    state.markStopped();
                     broker = null;
-                    if (started != null) {
-                        started.abandon();
+                    if (newBroker != null) {
+                        newBroker.abandon();
                     }
                 }
             }
-            state.running();
-            hasRun.complete(true);
+            state.markRunning();
+            initialStartFuture.complete(true);
         }
     }
 
     /** Returns false when the broker must start again. The broker is closed then, and the data folder is prepared for the next one. */
-    private boolean start(Broker opened) throws IOException, InterruptedException, ExecutionException {
+    private boolean tryStart(Broker newBroker) throws IOException, InterruptedException, ExecutionException {
         try {
-            opened.start();
+            newBroker.start();
         } catch (ExecutionException e) {
-            if (!opened.restartReason().isDone()) {
+            if (!newBroker.restartReason().isDone()) {
                 throw e;
             }
         }
-        if (opened.restartReason().isDone()) {
-            giveUp(opened);
+        if (newBroker.restartReason().isDone()) {
+            closeForRestart(newBroker);
             return false;
         }
-        opened.restartReason().thenRun(() -> restarts.execute(() -> restart(opened)));
+        newBroker.restartReason().thenRun(() -> restartThread.execute(() -> restart(newBroker)));
         return true;
     }
 
-    private void giveUp(Broker failed) throws IOException {
-        RestartReason restartReason = failed.restartReason().join();
-        LOG.warn("restarting the broker: {}", restartReason.why());
+    private void closeForRestart(Broker failedBroker) throws IOException {
+        RestartReason restartReason = failedBroker.restartReason().join();
+        LOG.warn("restarting the broker: {}", restartReason.description());
         broker = null;
-        failed.abandon();
-        ownData.change(() -> folder.prepareAfter(restartReason, failed.known(), failed.heldAtStart()));
+        failedBroker.abandon();
+        dataDirectory.runWithLock(() -> directoryReset.prepareRestart(
+                restartReason, failedBroker.mergedMetadata(), failedBroker.messageCountsAtStartup()));
     }
 
     /** A running broker returns like one that has crashed. */
-    private void restart(Broker running) {
+    private void restart(Broker currentBroker) {
         synchronized (lock) {
-            if (broker == running && !isStopAsked) {
-                state.stopping();
-                MemberCommands.unchecked(() -> {
-                    giveUp(running);
+            if (broker == currentBroker && !isStopRequested) {
+                state.markStopping();
+                MemberCommands.callUnchecked(() -> {
+                    closeForRestart(currentBroker);
                     return true;
                 });
                 startUnlessStopped();
@@ -226,96 +229,102 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         }
     }
 
-    private Broker open() throws IOException, InterruptedException {
+    private Broker createBroker() throws IOException, InterruptedException {
         StandbySettings settings = config.standby();
         if (settings == null) {
-            state.starting();
-            ownData.change(() -> {
-                ComponentSettings.upgrade(config).run();
-                ownData.finishReset(randomness, clock);
-                entry.find();
-                admission.awaitStart();
-                entry.entered();
+            state.markStarting();
+            dataDirectory.runWithLock(() -> {
+                ComponentSettings.dataUpgrade(config).run();
+                dataDirectory.finishReset(randomness, clock);
+                clusterJoin.findCluster();
+                directoryCheck.awaitStart();
+                clusterJoin.clearWaitReason();
             });
-            return new Broker(config, ownData, setAside, faults, version, tls, state::paused);
+            return new Broker(config, dataDirectory, setAside, faultHandler, version, tls, state::setPaused);
         }
-        StoredVersions.requireCurrent(config.data());
-        state.waiting();
-        Standby standby = new Standby(config.data(), settings, clock, faults);
-        waiting = standby;
-        if (isStopAsked) {
+        StoredVersions.requireCurrent(config.dataDirectory());
+        state.markWaiting();
+        Standby standby = new Standby(config.dataDirectory(), settings, clock, faultHandler);
+        waitingStandby = standby;
+        if (isStopRequested) {
             standby.stop();
         }
-        Standby.Ownership turn = standby.await(this::rehearse);
-        state.starting();
-        DataDirectory data = new DataDirectory(turn.folder(), turn.lease());
-        return new Broker(config, data, setAside, faults, version, tls, state::paused);
+        Standby.Ownership ownership = standby.awaitOwnership(this::warmUp);
+        state.markStarting();
+        DataDirectory data = new DataDirectory(ownership.folder(), ownership.lease());
+        return new Broker(config, data, setAside, faultHandler, version, tls, state::setPaused);
     }
 
     /**
      * Starts a broker on an empty folder and ends it again. Loading the code takes most of the time of a start, and a
      * standby has that time while it waits.
      */
-    private void rehearse() {
+    private void warmUp() {
         LOG.info("warming up the standby with a start on an empty folder");
         try {
-            Path empty = Files.createTempDirectory("leveret-rehearsal");
+            Path tempDirectory = Files.createTempDirectory("leveret-rehearsal");
             try {
-                Broker rehearsed = new Broker(
-                        config, new DataDirectory(empty, null), setAside, faults, version, tls, isPaused -> {});
-                broker = rehearsed;
+                Broker warmUpBroker = new Broker(
+                        config,
+                        new DataDirectory(tempDirectory, null),
+                        setAside,
+                        faultHandler,
+                        version,
+                        tls,
+                        isPaused -> {});
+                broker = warmUpBroker;
                 try {
-                    rehearsed.rehearse();
+                    warmUpBroker.warmUp();
                 } finally {
                     broker = null;
-                    rehearsed.abandon();
+                    warmUpBroker.abandon();
                 }
             } finally {
-                FileTree.delete(empty);
+                FileTree.delete(tempDirectory);
             }
             LOG.info("the standby is warmed up");
         } catch (IOException | ExecutionException e) {
             LOG.warn("standby warm-up failed, so a takeover will take longer: {}", e.toString());
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
         }
     }
 
     @Override
     public void stopBroker() {
-        isStopAsked = true;
-        Standby standby = waiting;
+        isStopRequested = true;
+        Standby standby = waitingStandby;
         if (standby != null) {
             standby.stop();
         }
-        Broker starting = broker;
-        if (state.isStarting() && starting != null) {
-            starting.abandon();
+        Broker startingBroker = broker;
+        if (state.isStarting() && startingBroker != null) {
+            startingBroker.abandon();
         }
         synchronized (lock) {
-            isStopAsked = false;
-            Broker running = broker;
-            if (running == null) {
+            isStopRequested = false;
+            Broker currentBroker = broker;
+            if (currentBroker == null) {
                 return;
             }
-            state.stopping();
+            state.markStopping();
             try {
-                running.stop();
+                currentBroker.stop();
             } catch (InterruptedException e) {
-                Interruption.keep();
+                Interruption.restore();
             }
             broker = null;
-            state.stopped();
+            state.markStopped();
         }
     }
 
     /** Ends the broker for good, without handing its queues over. */
     void abandon() {
-        isStopAsked = true;
-        hasRun.complete(false);
-        Broker running = broker;
-        if (running != null) {
-            running.abandon();
+        isStopRequested = true;
+        initialStartFuture.complete(false);
+        Broker currentBroker = broker;
+        if (currentBroker != null) {
+            currentBroker.abandon();
         }
     }
 
@@ -330,7 +339,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     }
 
     @Override
-    public MemberControl member() {
+    public MemberControl memberControl() {
         return commands;
     }
 
@@ -340,21 +349,21 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     }
 
     @Override
-    public Optional<List<QueueName>> tryToLeave(Duration within) throws IOException, InterruptedException {
-        Broker leaving = new Broker(config, ownData, setAside, faults, version, tls, isPaused -> {});
-        state.leaving();
-        broker = leaving;
+    public Optional<List<QueueName>> tryToLeave(Duration timeout) throws IOException, InterruptedException {
+        Broker leavingBroker = new Broker(config, dataDirectory, setAside, faultHandler, version, tls, isPaused -> {});
+        state.markLeaving();
+        broker = leavingBroker;
         try {
-            return leaving.leave(isStopAsked ? Duration.ZERO : within);
+            return leavingBroker.leave(isStopRequested ? Duration.ZERO : timeout);
         } finally {
-            leaving.abandon();
+            leavingBroker.abandon();
             broker = null;
-            state.stopped();
+            state.markStopped();
         }
     }
 
     @Override
-    public <T> T whileStopped(MemberCommands.Command<T> command) {
+    public <T> T runWhileStopped(MemberCommands.Command<T> command) {
         if (config.standby() != null) {
             throw new IllegalStateException("a node with a standby belongs to no cluster");
         }
@@ -362,7 +371,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         if (!state.isStarting()) {
             synchronized (lock) {
                 if (broker == null) {
-                    return MemberCommands.unchecked(command);
+                    return MemberCommands.callUnchecked(command);
                 }
             }
         }

@@ -36,7 +36,7 @@ public final class NodeServer implements AutoCloseable {
             Objects.requireNonNullElse(NodeServer.class.getPackage().getImplementationVersion(), "unpackaged");
 
     private final NodeProcess process;
-    private final CloseStack opened = new CloseStack();
+    private final CloseStack resources = new CloseStack();
     private volatile boolean isReady;
 
     /**
@@ -45,48 +45,52 @@ public final class NodeServer implements AutoCloseable {
      * @throws RuntimeException when a port is taken, or a certificate cannot be used
      */
     public NodeServer(NodeConfig config) {
-        prepareData(config);
-        FaultHandler faults = new FatalFaultHandler();
+        prepareDataDirectory(config);
+        FaultHandler faultHandler = new FatalFaultHandler();
         TlsSettings tls = config.tls();
         TlsMaterial material = tls == null
                 ? null
-                : opened.add(new TlsFileWatcher(tls.files(), faults)).material();
-        process = new NodeProcess(config, faults, VERSION, material, serves -> isReady = serves);
-        opened.add(new MetricsServer(config.metrics(), process::metrics, process::messagesSetAside));
-        serveControl(config, tls != null && tls.isForCluster() ? material : null, faults);
+                : resources.add(new TlsFileWatcher(tls.files(), faultHandler)).material();
+        process = new NodeProcess(config, faultHandler, VERSION, material, ready -> isReady = ready);
+        resources.add(new MetricsServer(config.metrics(), process::metrics, process::setAsideMessageCount));
+        startControlServer(config, tls != null && tls.isClusterTls() ? material : null, faultHandler);
     }
 
-    private void serveControl(NodeConfig config, @Nullable TlsMaterial tls, FaultHandler faults) {
+    private void startControlServer(NodeConfig config, @Nullable TlsMaterial tls, FaultHandler faultHandler) {
         InetSocketAddress address =
                 new InetSocketAddress(config.clusterInterface(), config.self().controlPort());
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        ControlTls offered = new ControlTls(tls, config.isTlsRequired());
+        ControlTls controlTls = new ControlTls(tls, config.isTlsRequired());
         PeerControlClient peers = new PeerControlClient(
-                new ControlSignature(config.secret()), new SystemClock(), new SecureRandomness(), offered.isRequired());
-        ReadinessMonitor links = opened.add(new ReadinessMonitor(process, peers, faults));
-        ControlServer server = opened.add(new ControlServer(
+                new ControlSignature(config.secret()),
+                new SystemClock(),
+                new SecureRandomness(),
+                controlTls.isRequired());
+        ReadinessMonitor readinessMonitor = resources.add(new ReadinessMonitor(process, peers, faultHandler));
+        ControlServer server = resources.add(new ControlServer(
                 tls == null ? address : new InetSocketAddress(loopback, 0),
-                ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness(), offered),
-                () -> isReady && !refusesClients() && links.isReady()));
+                ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness(), controlTls),
+                () -> isReady && !refusesClients() && readinessMonitor.isReady()));
         if (tls != null) {
-            opened.add(new TlsTerminatingProxy(address, new InetSocketAddress(loopback, server.port()), tls, faults));
+            resources.add(new TlsTerminatingProxy(
+                    address, new InetSocketAddress(loopback, server.port()), tls, faultHandler));
         }
 
-        opened.add(new PortMonitor(new PortCheck(process, peers, offered), faults));
+        resources.add(new PortMonitor(new PortCheck(process, peers, controlTls), faultHandler));
     }
 
     /** Before the ports open: asked meanwhile, this node would seem to belong to another cluster than its converted peers. */
-    private static void prepareData(NodeConfig config) {
-        DataUpgrade upgrade = ComponentSettings.upgrade(config);
+    private static void prepareDataDirectory(NodeConfig config) {
+        DataUpgrade upgrade = ComponentSettings.dataUpgrade(config);
         try {
-            if (config.standby() == null && upgrade.isDue()) {
-                new DataDirectory(config.data(), null).change(upgrade::run);
+            if (config.standby() == null && upgrade.isRequired()) {
+                new DataDirectory(config.dataDirectory(), null).runWithLock(upgrade::run);
             }
             // The checks before a start read the Raft log. A standby has no such checks, and gets its data later.
             if (config.standby() == null && config.isSecretChanged()) {
-                new DataDirectory(config.data(), null)
-                        .change(() -> ComponentSettings.of(config, config.data(), VERSION, null)
-                                .adoptSecret(config.data()));
+                new DataDirectory(config.dataDirectory(), null)
+                        .runWithLock(() -> ComponentSettings.of(config, config.dataDirectory(), VERSION, null)
+                                .adoptSecret(config.dataDirectory()));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -94,10 +98,10 @@ public final class NodeServer implements AutoCloseable {
     }
 
     private boolean refusesClients() {
-        ControlContext scope = process.scope();
-        return scope != null
-                && (scope.listeners().areSuspended()
-                        || scope.store().cluster().isDraining(scope.store().localNode()));
+        ControlContext context = process.context();
+        return context != null
+                && (context.listeners().isSuspended()
+                        || context.store().cluster().isDraining(context.store().localNode()));
     }
 
     /** See {@link NodeProcess#boot}. */
@@ -109,12 +113,12 @@ public final class NodeServer implements AutoCloseable {
     @Override
     public void close() {
         process.stopBroker();
-        opened.close();
+        resources.close();
     }
 
     /** Closes all at once, and tells no other node. */
     public void abandon() {
         process.abandon();
-        opened.close();
+        resources.close();
     }
 }

@@ -12,28 +12,28 @@ import org.slf4j.LoggerFactory;
  */
 public final class SystemdNotifier {
     /** The variable that systemd sets when it waits for a notice. */
-    public static final String SOCKET = "NOTIFY_SOCKET";
+    public static final String SOCKET_VARIABLE = "NOTIFY_SOCKET";
 
     private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
-    private static final String FAILED = "systemd was not notified that this node is ready: systemd-notify {}";
-    private static final int WAIT_SECONDS = 10;
+    private static final String FAILURE_MESSAGE = "systemd was not notified that this node is ready: systemd-notify {}";
+    private static final int TIMEOUT_SECONDS = 10;
 
     private SystemdNotifier() {}
 
-    public static void ready() {
+    public static void notifyReady() {
         try {
-            Process notice =
+            Process process =
                     new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
-            if (!notice.waitFor(WAIT_SECONDS, TimeUnit.SECONDS)) {
-                notice.destroyForcibly();
-                LOG.warn(FAILED, "timed out");
-            } else if (notice.exitValue() != 0) {
-                LOG.warn(FAILED, "exited with status " + notice.exitValue());
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                process.destroyForcibly();
+                LOG.warn(FAILURE_MESSAGE, "timed out");
+            } else if (process.exitValue() != 0) {
+                LOG.warn(FAILURE_MESSAGE, "exited with status " + process.exitValue());
             }
         } catch (IOException e) {
-            LOG.warn(FAILED, "failed to start: " + e.getMessage());
+            LOG.warn(FAILURE_MESSAGE, "failed to start: " + e.getMessage());
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
         }
     }
 }

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageFile implements AutoCloseable {
     /** The length, the deadline and the flag. */
-    private static final int HEAD_BYTES = Integer.BYTES + Long.BYTES + 1;
+    private static final int HEADER_BYTES = Integer.BYTES + Long.BYTES + 1;
     /** Above the largest body with its properties. */
-    private static final int RECORD_BYTES_MAX = 160 << 20;
+    private static final int MAX_RECORD_BYTES = 160 << 20;
 
     private static final int DEADLINE_BITS = 48;
     private static final int WINDOW_BYTES = 1 << 16;
@@ -31,7 +31,7 @@ final class MessageFile implements AutoCloseable {
     private long windowStart;
     private long offset;
     private long deadlineMillis;
-    private int gaps;
+    private int corruptRanges;
 
     MessageFile(Path path, long offset) throws IOException {
         this.file = new RandomAccessFile(path.toFile(), "r");
@@ -47,7 +47,7 @@ final class MessageFile implements AutoCloseable {
         record.putText(message.routingKey());
         record.putBytes(message.header());
         record.putBytes(message.body());
-        byte[] sealed = record.sealed();
+        byte[] sealed = record.finishWithChecksum();
         out.writeInt(sealed.length);
         out.write(sealed);
     }
@@ -55,33 +55,35 @@ final class MessageFile implements AutoCloseable {
     /** The next intact message; null after the last. */
     @Nullable
     Message next() throws IOException {
-        for (long at = offset; at < size; at++) {
-            Message found = at + HEAD_BYTES <= size ? messageAt(at) : null;
-            if (found != null) {
-                return found;
+        for (long position = offset; position < size; position++) {
+            Message message = position + HEADER_BYTES <= size ? tryReadAt(position) : null;
+            if (message != null) {
+                return message;
             }
-            gaps += at == offset ? 1 : 0;
+            corruptRanges += position == offset ? 1 : 0;
         }
         offset = size;
         return null;
     }
 
     /** Moves the offset behind the message, if one begins here. */
-    private @Nullable Message messageAt(long at) throws IOException {
-        ByteBuffer head = ByteBuffer.wrap(read(at, HEAD_BYTES));
-        int length = head.getInt();
-        long deadline = head.getLong();
+    private @Nullable Message tryReadAt(long position) throws IOException {
+        ByteBuffer header = ByteBuffer.wrap(read(position, HEADER_BYTES));
+        int length = header.getInt();
+        long deadline = header.getLong();
         // In a search, this spares the checksum at nearly every byte.
-        boolean isLikely = at == offset || deadline == Long.MAX_VALUE || deadline >>> DEADLINE_BITS == 0;
-        if (!isLikely || length < HEAD_BYTES || length > Math.min(RECORD_BYTES_MAX, size - at - Integer.BYTES)) {
+        boolean isPlausible = position == offset || deadline == Long.MAX_VALUE || deadline >>> DEADLINE_BITS == 0;
+        if (!isPlausible
+                || length < HEADER_BYTES
+                || length > Math.min(MAX_RECORD_BYTES, size - position - Integer.BYTES)) {
             return null;
         }
         try {
-            RecordReader in = RecordReader.ofSealed(read(at + Integer.BYTES, length));
+            RecordReader in = RecordReader.ofChecksummed(read(position + Integer.BYTES, length));
             in.getFixedLong();
             boolean isPersistent = in.getFlag();
             Message message = new Message(in.getText(), in.getText(), in.getBytes(), in.getBytes(), isPersistent);
-            offset = at + Integer.BYTES + length;
+            offset = position + Integer.BYTES + length;
             deadlineMillis = deadline;
             return message;
         } catch (CodecException e) {
@@ -89,21 +91,21 @@ final class MessageFile implements AutoCloseable {
         }
     }
 
-    private byte[] read(long at, int length) throws IOException {
+    private byte[] read(long position, int length) throws IOException {
         if (length > WINDOW_BYTES) {
-            return fromDisk(at, length);
+            return readFromDisk(position, length);
         }
-        if (at < windowStart || at + length > windowStart + window.length) {
-            window = fromDisk(at, (int) Math.min(WINDOW_BYTES, size - at));
-            windowStart = at;
+        if (position < windowStart || position + length > windowStart + window.length) {
+            window = readFromDisk(position, (int) Math.min(WINDOW_BYTES, size - position));
+            windowStart = position;
         }
-        int from = (int) (at - windowStart);
-        return Arrays.copyOfRange(window, from, from + length);
+        int windowOffset = (int) (position - windowStart);
+        return Arrays.copyOfRange(window, windowOffset, windowOffset + length);
     }
 
-    private byte[] fromDisk(long at, int length) throws IOException {
+    private byte[] readFromDisk(long position, int length) throws IOException {
         byte[] bytes = new byte[length];
-        file.seek(at);
+        file.seek(position);
         file.readFully(bytes);
         return bytes;
     }
@@ -119,8 +121,8 @@ final class MessageFile implements AutoCloseable {
     }
 
     /** The number of damaged stretches that this reader has stepped over. */
-    int gaps() {
-        return gaps;
+    int corruptRanges() {
+        return corruptRanges;
     }
 
     @Override

@@ -25,16 +25,16 @@ public record SetAsideQueue(
         if (queue != null) {
             ChangeCodec.write(out, new DefinitionChange.DeclareQueue(queue, null));
         }
-        out.putVar(messages);
-        out.putVar(bytes);
-        out.putVar(sinceMillis);
+        out.putVarint(messages);
+        out.putVarint(bytes);
+        out.putVarint(sinceMillis);
         out.putText(reason);
-        return out.sealed();
+        return out.finishWithChecksum();
     }
 
     /** @throws CodecException when the bytes are damaged, or of another version */
     static SetAsideQueue decode(String id, byte[] bytes) {
-        RecordReader in = RecordReader.ofSealed(bytes);
+        RecordReader in = RecordReader.ofChecksummed(bytes);
         int version = in.getByte();
         if (version != VERSION) {
             throw CodecException.unknown("version", version);
@@ -42,7 +42,7 @@ public record SetAsideQueue(
         QueueDefinition queue = in.getFlag() && ChangeCodec.read(in) instanceof DefinitionChange.DeclareQueue declared
                 ? declared.queue()
                 : null;
-        return new SetAsideQueue(id, queue, in.getVar(), in.getVar(), in.getVar(), in.getText());
+        return new SetAsideQueue(id, queue, in.getVarint(), in.getVarint(), in.getVarint(), in.getText());
     }
 
     @Override

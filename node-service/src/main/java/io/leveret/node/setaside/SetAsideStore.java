@@ -42,28 +42,28 @@ import org.slf4j.LoggerFactory;
 public final class SetAsideStore {
     private static final Logger LOG = LoggerFactory.getLogger(SetAsideStore.class);
 
-    private static final String DESCRIPTION = "queue";
-    private static final String MESSAGES = "messages";
+    private static final String DESCRIPTION_FILE = "queue";
+    private static final String MESSAGES_FILE = "messages";
 
-    private static final String INCOMPLETE = ".tmp";
-    private static final String DISCARDED = ".discarded" + INCOMPLETE;
+    private static final String TEMP_SUFFIX = ".tmp";
+    private static final String DISCARDED_SUFFIX = ".discarded" + TEMP_SUFFIX;
     private static final int PAGE_MESSAGES = 256;
     private static final int PAGE_BYTES = 1 << 20;
 
-    private static final long GLANCE_MILLIS = 200;
+    private static final long LIST_TIMEOUT_MILLIS = 200;
 
-    private final Path folder;
+    private final Path directory;
     private final NodeClock clock;
     /** Each status request lists the folder, and a description never changes. */
-    private Map<String, SetAsideQueue> described = new HashMap<>();
+    private Map<String, SetAsideQueue> descriptionCache = new HashMap<>();
 
-    private final BlockingThread reader =
-            new BlockingThread("set-aside", fault -> LOG.error("cannot list the set-aside messages", fault));
+    private final BlockingThread listingThread =
+            new BlockingThread("set-aside", failure -> LOG.error("cannot list the set-aside messages", failure));
     /** Writers share this, and {@link #deleteLeftovers} takes it alone. */
-    private final ReadWriteLock writing = new ReentrantReadWriteLock();
+    private final ReadWriteLock cleanupLock = new ReentrantReadWriteLock();
 
-    private final AtomicBoolean isGlancing = new AtomicBoolean();
-    private volatile @Nullable List<SetAsideQueue> glanced;
+    private final AtomicBoolean isListing = new AtomicBoolean();
+    private volatile @Nullable List<SetAsideQueue> lastListing;
 
     /** @param deadlineMillis when it expires, or is due in a delay queue; {@link Long#MAX_VALUE} for never */
     public record StoredMessage(Message message, long deadlineMillis) {}
@@ -81,9 +81,9 @@ public final class SetAsideStore {
     /** @param next where the next page begins */
     public record Page(List<StoredMessage> messages, Cursor next) {}
 
-    /** @param data the data folder of a node */
-    public SetAsideStore(Path data, NodeClock clock) {
-        this.folder = data.resolve("set-aside");
+    /** @param dataDirectory the data folder of a node */
+    public SetAsideStore(Path dataDirectory, NodeClock clock) {
+        this.directory = dataDirectory.resolve("set-aside");
         this.clock = clock;
     }
 
@@ -94,27 +94,27 @@ public final class SetAsideStore {
      */
     public SetAsideQueue add(String id, @Nullable QueueDefinition queue, String reason, Source source)
             throws IOException {
-        Optional<SetAsideQueue> earlier = describe(id);
-        if (earlier.isPresent()) {
-            return earlier.get();
+        Optional<SetAsideQueue> existing = readDescription(id);
+        if (existing.isPresent()) {
+            return existing.get();
         }
-        Path draft = folder.resolve(id + INCOMPLETE);
-        writing.readLock().lock();
+        Path tempDirectory = directory.resolve(id + TEMP_SUFFIX);
+        cleanupLock.readLock().lock();
         try {
-            FileTree.createFolders(draft);
-            SetAsideQueue added = write(draft, id, queue, reason, source);
-            Files.move(draft, folder.resolve(id), StandardCopyOption.ATOMIC_MOVE);
-            AtomicFile.fsyncFolder(folder);
+            FileTree.createDirectories(tempDirectory);
+            SetAsideQueue added = write(tempDirectory, id, queue, reason, source);
+            Files.move(tempDirectory, directory.resolve(id), StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.fsyncDirectory(directory);
             LOG.warn("{} are set aside: {}. Use restore_set_aside or discard_set_aside", added, reason);
             return added;
         } catch (IOException e) {
             throw new IOException(
-                    "cannot set messages aside in " + folder + ", so this node keeps its data unchanged: "
+                    "cannot set messages aside in " + directory + ", so this node keeps its data unchanged: "
                             + Causes.describe(e),
                     e);
         } finally {
-            deleteLeftover(draft);
-            writing.readLock().unlock();
+            deleteLeftover(tempDirectory);
+            cleanupLock.readLock().unlock();
         }
     }
 
@@ -123,17 +123,17 @@ public final class SetAsideStore {
      * what an operator has restored or discarded. Only for the process that owns the data directory.
      */
     public synchronized void deleteLeftovers() {
-        if (!writing.writeLock().tryLock()) {
+        if (!cleanupLock.writeLock().tryLock()) {
             return;
         }
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, "*" + INCOMPLETE)) {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, "*" + TEMP_SUFFIX)) {
             entries.forEach(SetAsideStore::deleteLeftover);
         } catch (NoSuchFileException e) {
             LOG.debug("nothing was ever set aside");
         } catch (IOException | DirectoryIteratorException e) {
-            LOG.warn("{}", Causes.cannotRead(folder, e));
+            LOG.warn("{}", Causes.cannotRead(directory, e));
         } finally {
-            writing.writeLock().unlock();
+            cleanupLock.writeLock().unlock();
         }
     }
 
@@ -145,78 +145,80 @@ public final class SetAsideStore {
         }
     }
 
-    private SetAsideQueue write(Path draft, String id, @Nullable QueueDefinition queue, String reason, Source source)
+    private SetAsideQueue write(
+            Path tempDirectory, String id, @Nullable QueueDefinition queue, String reason, Source source)
             throws IOException {
         long messages = 0;
         long bytes = 0;
         try (FileOutputStream file =
-                new FileOutputStream(draft.resolve(MESSAGES).toFile())) {
+                new FileOutputStream(tempDirectory.resolve(MESSAGES_FILE).toFile())) {
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(file));
             for (List<StoredMessage> page = source.next(); !page.isEmpty(); page = source.next()) {
-                for (StoredMessage each : page) {
-                    MessageFile.append(out, each.message(), each.deadlineMillis());
+                for (StoredMessage message : page) {
+                    MessageFile.append(out, message.message(), message.deadlineMillis());
                     messages++;
-                    bytes += each.message().body().length;
+                    bytes += message.message().body().length;
                 }
             }
             out.flush();
             file.getFD().sync();
         }
-        SetAsideQueue written = new SetAsideQueue(id, queue, messages, bytes, clock.currentTimeMillis(), reason);
-        new AtomicFile(draft.resolve(DESCRIPTION)).write(written.encode());
-        return written;
+        SetAsideQueue description = new SetAsideQueue(id, queue, messages, bytes, clock.currentTimeMillis(), reason);
+        new AtomicFile(tempDirectory.resolve(DESCRIPTION_FILE)).write(description.encode());
+        return description;
     }
 
     /** Keeps a file beside the messages, such as the definitions of a cluster that this node has given up. @return its path */
     public Path addFile(String name, byte[] content) throws IOException {
-        Path file = FileTree.createFolders(folder).resolve(name);
+        Path file = FileTree.createDirectories(directory).resolve(name);
         new AtomicFile(file).write(content);
         return file;
     }
 
     /** Everything that is set aside, oldest first. */
     public synchronized List<SetAsideQueue> list() throws IOException {
-        Map<String, SetAsideQueue> found = new HashMap<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
-            for (Path each : entries) {
-                String id = each.getFileName().toString();
-                if (described.containsKey(id)) {
-                    found.put(id, described.get(id));
-                } else if (!id.contains(".") && FileTree.isFolder(each)) {
-                    describe(id).ifPresent(queue -> found.put(id, queue));
+        Map<String, SetAsideQueue> descriptions = new HashMap<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path path : entries) {
+                String id = path.getFileName().toString();
+                if (descriptionCache.containsKey(id)) {
+                    descriptions.put(id, descriptionCache.get(id));
+                } else if (!id.contains(".") && FileTree.isDirectory(path)) {
+                    readDescription(id).ifPresent(queue -> descriptions.put(id, queue));
                 }
             }
         } catch (NoSuchFileException e) {
             return List.of();
         }
-        described = found;
-        return found.values().stream()
+        descriptionCache = descriptions;
+        return descriptions.values().stream()
                 .sorted(Comparator.comparingLong(SetAsideQueue::sinceMillis).thenComparing(SetAsideQueue::id))
                 .toList();
     }
 
     /** Like {@link #list}, for monitoring: while the disk is slow or hangs, this is the last list. Null if it is not known. */
-    public @Nullable List<SetAsideQueue> glance() {
-        if (isGlancing.compareAndSet(false, true)) {
-            CompletableFuture<Boolean> isRead = new CompletableFuture<>();
-            reader.execute(() -> {
+    public @Nullable List<SetAsideQueue> listWithTimeout() {
+        if (isListing.compareAndSet(false, true)) {
+            CompletableFuture<Boolean> listingDone = new CompletableFuture<>();
+            listingThread.execute(() -> {
                 try {
-                    glanced = list();
+                    lastListing = list();
                 } catch (IOException e) {
-                    glanced = null;
+                    lastListing = null;
                 } finally {
-                    isGlancing.set(false);
-                    isRead.complete(true);
+                    isListing.set(false);
+                    listingDone.complete(true);
                 }
             });
-            isRead.completeOnTimeout(false, GLANCE_MILLIS, TimeUnit.MILLISECONDS)
+            listingDone
+                    .completeOnTimeout(false, LIST_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
         }
-        return glanced;
+        return lastListing;
     }
 
-    private Optional<SetAsideQueue> describe(String id) throws IOException {
-        Path file = folder.resolve(id).resolve(DESCRIPTION);
+    private Optional<SetAsideQueue> readDescription(String id) throws IOException {
+        Path file = directory.resolve(id).resolve(DESCRIPTION_FILE);
         try {
             return new AtomicFile(file).read().map(bytes -> SetAsideQueue.decode(id, bytes));
         } catch (CodecException e) {
@@ -226,26 +228,26 @@ public final class SetAsideStore {
             }
             // The messages have checksums of their own, so they can still be restored into a queue that an operator
             // names.
-            return Optional.of(counted(id, file + " is corrupt, so their queue is not known"));
+            return Optional.of(describeByCounting(id, file + " is corrupt, so their queue is not known"));
         }
     }
 
     /** A damaged stretch counts as a message, so that a restore does not take the file for complete. */
-    private SetAsideQueue counted(String id, String reason) throws IOException {
+    private SetAsideQueue describeByCounting(String id, String reason) throws IOException {
         long messages = 0;
         long bytes = 0;
-        try (MessageFile file = new MessageFile(messagesOf(id), 0)) {
-            for (Message each = file.next(); each != null; each = file.next()) {
+        try (MessageFile file = new MessageFile(messagesPath(id), 0)) {
+            for (Message message = file.next(); message != null; message = file.next()) {
                 messages++;
-                bytes += each.body().length;
+                bytes += message.body().length;
             }
-            return new SetAsideQueue(id, null, messages + file.gaps(), bytes, 0, reason);
+            return new SetAsideQueue(id, null, messages + file.corruptRanges(), bytes, 0, reason);
         }
     }
 
     /** The place after so many intact messages. */
     public Cursor skip(SetAsideQueue queue, long messages) throws IOException {
-        try (MessageFile file = new MessageFile(messagesOf(queue.id()), 0)) {
+        try (MessageFile file = new MessageFile(messagesPath(queue.id()), 0)) {
             long skipped = 0;
             while (skipped < messages && file.next() != null) {
                 skipped++;
@@ -259,41 +261,41 @@ public final class SetAsideStore {
      *
      * @throws IOException also after the last, if others are damaged or missing
      */
-    public Page read(SetAsideQueue queue, Cursor from) throws IOException {
+    public Page read(SetAsideQueue queue, Cursor cursor) throws IOException {
         List<StoredMessage> messages = new ArrayList<>();
-        long end = from.offset();
-        try (MessageFile file = new MessageFile(messagesOf(queue.id()), end)) {
+        long end = cursor.offset();
+        try (MessageFile file = new MessageFile(messagesPath(queue.id()), end)) {
             while (messages.size() < PAGE_MESSAGES) {
                 Message next = file.next();
-                if (next == null || (!messages.isEmpty() && file.offset() - from.offset() > PAGE_BYTES)) {
+                if (next == null || (!messages.isEmpty() && file.offset() - cursor.offset() > PAGE_BYTES)) {
                     break;
                 }
                 messages.add(new StoredMessage(next, file.deadlineMillis()));
                 end = file.offset();
             }
         }
-        if (messages.isEmpty() && from.messages() < queue.messages()) {
-            throw new IOException(messagesOf(queue.id()) + " is corrupt. " + from.messages()
-                    + " messages are restored, and the other " + (queue.messages() - from.messages())
+        if (messages.isEmpty() && cursor.messages() < queue.messages()) {
+            throw new IOException(messagesPath(queue.id()) + " is corrupt. " + cursor.messages()
+                    + " messages are restored, and the other " + (queue.messages() - cursor.messages())
                     + " cannot be read. The file stays until discard_set_aside");
         }
-        return new Page(messages, new Cursor(from.messages() + messages.size(), end));
+        return new Page(messages, new Cursor(cursor.messages() + messages.size(), end));
     }
 
-    private Path messagesOf(String id) {
-        return folder.resolve(id).resolve(MESSAGES);
+    private Path messagesPath(String id) {
+        return directory.resolve(id).resolve(MESSAGES_FILE);
     }
 
     /** Deletes the messages, if they are still there. It renames first, so that no listing finds a part of them. */
     public synchronized void delete(SetAsideQueue queue) throws IOException {
-        if (!FileTree.exists(folder.resolve(queue.id()))) {
+        if (!FileTree.exists(directory.resolve(queue.id()))) {
             return;
         }
-        Path discarded = folder.resolve(queue.id() + DISCARDED);
+        Path discarded = directory.resolve(queue.id() + DISCARDED_SUFFIX);
         FileTree.delete(discarded);
-        Files.move(folder.resolve(queue.id()), discarded, StandardCopyOption.ATOMIC_MOVE);
-        described.remove(queue.id());
-        AtomicFile.fsyncFolder(folder);
+        Files.move(directory.resolve(queue.id()), discarded, StandardCopyOption.ATOMIC_MOVE);
+        descriptionCache.remove(queue.id());
+        AtomicFile.fsyncDirectory(directory);
         FileTree.delete(discarded);
     }
 }

@@ -33,24 +33,24 @@ import org.slf4j.LoggerFactory;
 final class EpochDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(EpochDirectory.class);
     private static final String PREFIX = "epoch-";
-    private static final String UNFINISHED = ".new";
+    private static final String STAGING_SUFFIX = ".new";
     private static final String IDENTITY = "identity";
     private static final String METADATA = "metadata";
     private static final String JOURNAL = "journal";
-    private static final List<String> PARTS = List.of(IDENTITY, METADATA, JOURNAL);
-    private static final int ATTEMPTS = 20;
+    private static final List<String> DATA_ENTRIES = List.of(IDENTITY, METADATA, JOURNAL);
+    private static final int MAX_ATTEMPTS = 20;
 
-    private final Path data;
+    private final Path dataDirectory;
     private final Lease lease;
 
-    EpochDirectory(Path data, Lease lease) {
-        this.data = data;
+    EpochDirectory(Path dataDirectory, Lease lease) {
+        this.dataDirectory = dataDirectory;
         this.lease = lease;
     }
 
     /** Whether a node has used this data folder in turns with others. */
-    static boolean isIn(Path data) throws IOException {
-        return newest(data) != null;
+    static boolean existsIn(Path dataDirectory) throws IOException {
+        return newestEpochPath(dataDirectory) != null;
     }
 
     /**
@@ -58,108 +58,109 @@ final class EpochDirectory {
      *
      * @throws IOException also when a node without a standby uses the data
      */
-    Path make() throws IOException {
-        if (isIn(data)) {
-            return taken();
+    Path create() throws IOException {
+        if (existsIn(dataDirectory)) {
+            return takeOver();
         }
         // A node without a standby has its data in the folder itself, and its lock.
-        DirectoryLock held = DirectoryLock.take(data);
+        DirectoryLock lock = DirectoryLock.acquire(dataDirectory);
         try {
-            return taken();
+            return takeOver();
         } finally {
-            held.close();
+            lock.close();
         }
     }
 
-    private Path taken() throws IOException {
-        Path made = data.resolve(EpochNames.name(PREFIX, lease.epoch()));
-        for (int attempt = 1; !isMade(made); attempt++) {
-            if (attempt == ATTEMPTS) {
-                throw new IOException("another process still writes to " + data);
+    private Path takeOver() throws IOException {
+        Path epochPath = dataDirectory.resolve(EpochNames.format(PREFIX, lease.epoch()));
+        for (int attempt = 1; !tryCreate(epochPath); attempt++) {
+            if (attempt == MAX_ATTEMPTS) {
+                throw new IOException("another process still writes to " + dataDirectory);
             }
             LOG.info("the data directory changed during the takeover; retrying");
         }
-        deleteEarlier();
-        return made;
+        deleteEarlierEpochs();
+        return epochPath;
     }
 
     /** Returns false when the earlier owner has changed something in the meantime. */
-    private boolean isMade(Path made) throws IOException {
-        Path unfinished = made.resolveSibling(made.getFileName() + UNFINISHED);
-        FileTree.delete(unfinished);
-        Files.createDirectory(unfinished);
-        Path last = newest(data);
-        Path source = last == null ? data : last;
+    private boolean tryCreate(Path epochPath) throws IOException {
+        Path staging = epochPath.resolveSibling(epochPath.getFileName() + STAGING_SUFFIX);
+        FileTree.delete(staging);
+        Files.createDirectory(staging);
+        Path previousEpochPath = newestEpochPath(dataDirectory);
+        Path source = previousEpochPath == null ? dataDirectory : previousEpochPath;
         try {
-            TreeMap<String, String> before = state(source);
-            fill(unfinished, source);
-            if (!before.equals(state(source)) || !Objects.equals(last, newest(data))) {
+            TreeMap<String, String> initialFingerprint = fingerprint(source);
+            populate(staging, source);
+            if (!initialFingerprint.equals(fingerprint(source))
+                    || !Objects.equals(previousEpochPath, newestEpochPath(dataDirectory))) {
                 return false;
             }
         } catch (NoSuchFileException | UncheckedIOException e) {
             return false;
         }
         lease.checkDurable();
-        Files.move(unfinished, made, StandardCopyOption.ATOMIC_MOVE);
-        AtomicFile.fsyncFolder(data);
+        Files.move(staging, epochPath, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.fsyncDirectory(dataDirectory);
         return true;
     }
 
-    private static void fill(Path target, Path source) throws IOException {
+    private static void populate(Path target, Path source) throws IOException {
         copy(source.resolve(IDENTITY), target.resolve(IDENTITY));
         copy(source.resolve(METADATA), target.resolve(METADATA));
         Path journal = Files.createDirectory(target.resolve(JOURNAL));
-        if (FileTree.isFolder(source.resolve(JOURNAL))) {
+        if (FileTree.isDirectory(source.resolve(JOURNAL))) {
             JournalHandover.link(source.resolve(JOURNAL), journal);
         }
-        AtomicFile.fsyncFolder(journal);
-        AtomicFile.fsyncFolder(target);
+        AtomicFile.fsyncDirectory(journal);
+        AtomicFile.fsyncDirectory(target);
     }
 
-    private static @Nullable Path newest(Path data) throws IOException {
-        return list(data).stream()
-                .filter(each -> EpochNames.number(PREFIX, each) > 0)
-                .max(Comparator.comparingLong(each -> EpochNames.number(PREFIX, each)))
+    private static @Nullable Path newestEpochPath(Path dataDirectory) throws IOException {
+        return list(dataDirectory).stream()
+                .filter(path -> EpochNames.parse(PREFIX, path) > 0)
+                .max(Comparator.comparingLong(path -> EpochNames.parse(PREFIX, path)))
                 .orElse(null);
     }
 
     /** The names, sizes and times of all files that are taken over. */
-    private static TreeMap<String, String> state(Path source) throws IOException {
-        TreeMap<String, String> state = new TreeMap<>();
-        for (String part : PARTS) {
-            for (Path each : FileTree.list(source.resolve(part))) {
-                if (!FileTree.isFolder(each)) {
-                    state.put(each.toString(), Files.size(each) + " " + Files.getLastModifiedTime(each));
+    private static TreeMap<String, String> fingerprint(Path source) throws IOException {
+        TreeMap<String, String> fingerprint = new TreeMap<>();
+        for (String entry : DATA_ENTRIES) {
+            for (Path path : FileTree.list(source.resolve(entry))) {
+                if (!FileTree.isDirectory(path)) {
+                    fingerprint.put(path.toString(), Files.size(path) + " " + Files.getLastModifiedTime(path));
                 }
             }
         }
-        return state;
+        return fingerprint;
     }
 
-    private static List<Path> list(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.toList();
         }
     }
 
     private static void copy(Path from, Path to) throws IOException {
-        for (Path each : FileTree.list(from)) {
-            Files.copy(each, to.resolve(from.relativize(each).toString()));
+        for (Path path : FileTree.list(from)) {
+            Files.copy(path, to.resolve(from.relativize(path).toString()));
         }
         FileTree.fsync(to);
     }
 
     /** Deletes what earlier owners have left. What cannot be deleted now is left to the next owner. */
-    private void deleteEarlier() throws IOException {
-        for (Path each : list(data)) {
-            String name = each.getFileName().toString();
-            long epoch = EpochNames.number(PREFIX, Path.of(name.replace(UNFINISHED, "")));
-            if ((epoch > 0 && epoch < lease.epoch()) || PARTS.contains(name)) {
+    private void deleteEarlierEpochs() throws IOException {
+        for (Path path : list(dataDirectory)) {
+            String name = path.getFileName().toString();
+            long epoch = EpochNames.parse(PREFIX, Path.of(name.replace(STAGING_SUFFIX, "")));
+            if ((epoch > 0 && epoch < lease.epoch()) || DATA_ENTRIES.contains(name)) {
                 lease.checkDurable();
                 try {
-                    FileTree.delete(each);
+                    FileTree.delete(path);
                 } catch (IOException e) {
-                    LOG.info("cannot delete {} yet: {}", each, Causes.describe(e));
+                    LOG.info("cannot delete {} yet: {}", path, Causes.describe(e));
                 }
             }
         }

@@ -37,53 +37,53 @@ public final class Lease implements WriteLease, AutoCloseable {
     private final long epoch;
     private final StandbySettings settings;
     private final NodeClock clock;
-    private final FaultHandler faults;
+    private final FaultHandler faultHandler;
     private final long leaseNanos;
     private final AtomicBoolean isLost = new AtomicBoolean();
     /** Bound: one for each change of definitions that waits for its answer. */
-    private final Queue<CompletableFuture<@Nullable Void>> asked = new ConcurrentLinkedQueue<>();
+    private final Queue<CompletableFuture<@Nullable Void>> pendingChecks = new ConcurrentLinkedQueue<>();
 
-    private volatile long endsAt;
-    private volatile boolean isRenewedByData;
+    private volatile long expiresAtNanos;
+    private volatile boolean isRenewedByWriter;
     private long renewals;
-    private long nextAt;
+    private long nextRenewalNanos;
     private volatile @Nullable Worker worker;
-    private @Nullable Worker watch;
+    private @Nullable Worker watchdog;
 
-    /** @param begunAt monotonic time before the file was created */
+    /** @param acquiredAtNanos monotonic time before the file was created */
     private Lease(
             LeaseFiles files,
             FileChannel file,
             long epoch,
             StandbySettings settings,
-            Environment around,
-            long begunAt) {
+            Environment environment,
+            long acquiredAtNanos) {
         this.files = files;
         this.file = file;
         this.epoch = epoch;
         this.settings = settings;
-        this.clock = around.clock();
-        this.faults = around.faults();
+        this.clock = environment.clock();
+        this.faultHandler = environment.faultHandler();
         this.leaseNanos = settings.lease().toNanos();
-        this.endsAt = begunAt + leaseNanos;
-        this.nextAt = begunAt;
+        this.expiresAtNanos = acquiredAtNanos + leaseNanos;
+        this.nextRenewalNanos = acquiredAtNanos;
     }
 
     /** What a lease needs from its process. */
-    record Environment(NodeClock clock, FaultHandler faults) {}
+    record Environment(NodeClock clock, FaultHandler faultHandler) {}
 
     /** Begins an epoch. Returns null when another process was faster. The lease is not renewed before {@link #start}. */
-    static @Nullable Lease begin(LeaseFiles files, long epoch, StandbySettings settings, Environment around)
+    static @Nullable Lease tryAcquire(LeaseFiles files, long epoch, StandbySettings settings, Environment environment)
             throws IOException {
-        long begunAt = around.clock().nanoTime();
-        FileChannel file = files.begin(epoch);
-        return file == null ? null : new Lease(files, file, epoch, settings, around, begunAt);
+        long acquiredAtNanos = environment.clock().nanoTime();
+        FileChannel file = files.tryCreate(epoch);
+        return file == null ? null : new Lease(files, file, epoch, settings, environment, acquiredAtNanos);
     }
 
     /** Starts to renew the lease, until the thread that writes the data does so, and to watch the clock. */
     void start() {
-        worker = Worker.start("lease", this::step, faults);
-        watch = Worker.start("lease-watch", this::watch, faults);
+        worker = Worker.start("lease", this::step, faultHandler);
+        watchdog = Worker.start("lease-watch", this::checkExpiry, faultHandler);
     }
 
     long epoch() {
@@ -91,112 +91,114 @@ public final class Lease implements WriteLease, AutoCloseable {
     }
 
     private long step() {
-        answer();
-        return isRenewedByData ? Worker.UNTIL_RUNG : renewIfDue();
+        completePendingChecks();
+        return isRenewedByWriter ? Worker.UNTIL_WOKEN : renewIfDue();
     }
 
     @Override
     public long renew() {
-        isRenewedByData = true;
+        isRenewedByWriter = true;
         return renewIfDue();
     }
 
     /**
      * Completes when it is certain that the next owner finds everything that was durable before this call. Any thread.
      */
-    public CompletionStage<@Nullable Void> isKept() {
-        CompletableFuture<@Nullable Void> kept = new CompletableFuture<>();
-        asked.add(kept);
-        Worker running = worker;
-        if (running != null) {
-            running.ring();
+    public CompletionStage<@Nullable Void> confirmOwnership() {
+        CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
+        pendingChecks.add(result);
+        Worker currentWorker = worker;
+        if (currentWorker != null) {
+            currentWorker.wakeUp();
         }
-        return kept;
+        return result;
     }
 
-    private void answer() {
-        List<CompletableFuture<@Nullable Void>> served = new ArrayList<>();
-        for (CompletableFuture<@Nullable Void> each = asked.poll(); each != null; each = asked.poll()) {
-            served.add(each);
+    private void completePendingChecks() {
+        List<CompletableFuture<@Nullable Void>> batch = new ArrayList<>();
+        for (CompletableFuture<@Nullable Void> future = pendingChecks.poll();
+                future != null;
+                future = pendingChecks.poll()) {
+            batch.add(future);
         }
-        if (served.isEmpty()) {
+        if (batch.isEmpty()) {
             return;
         }
         try {
             checkDurable();
-            served.forEach(each -> each.complete(null));
+            batch.forEach(future -> future.complete(null));
         } catch (IOException e) {
-            served.forEach(each -> each.completeExceptionally(e));
+            batch.forEach(future -> future.completeExceptionally(e));
         }
     }
 
     synchronized long renewIfDue() {
         long now = clock.nanoTime();
         if (isLost.get()) {
-            return Worker.UNTIL_RUNG;
+            return Worker.UNTIL_WOKEN;
         }
-        if (now - nextAt < 0) {
-            return nextAt - now;
+        if (now - nextRenewalNanos < 0) {
+            return nextRenewalNanos - now;
         }
         try {
-            LeaseFiles.write(file, record(true));
+            LeaseFiles.write(file, toRecord(true));
             checkDurable();
         } catch (IOException e) {
             LOG.warn("cannot renew the lease on the data directory: {}", Causes.describe(e));
             return RETRY_NANOS;
         }
         renewals++;
-        endsAt = now + leaseNanos;
-        nextAt = now + leaseNanos / RENEWALS_PER_LEASE;
-        return nextAt - clock.nanoTime();
+        expiresAtNanos = now + leaseNanos;
+        nextRenewalNanos = now + leaseNanos / RENEWALS_PER_LEASE;
+        return nextRenewalNanos - clock.nanoTime();
     }
 
-    private LeaseRecord record(boolean isHeld) {
+    private LeaseRecord toRecord(boolean isHeld) {
         return new LeaseRecord(isHeld, renewals, settings.lease().toMillis(), settings.owner());
     }
 
-    private long watch() {
-        long left = endsAt - clock.nanoTime();
-        if (left <= 0) {
-            lose("it expired before it could be renewed");
-            return Worker.UNTIL_RUNG;
+    private long checkExpiry() {
+        long remainingNanos = expiresAtNanos - clock.nanoTime();
+        if (remainingNanos <= 0) {
+            onLeaseLost("it expired before it could be renewed");
+            return Worker.UNTIL_WOKEN;
         }
-        return left;
+        return remainingNanos;
     }
 
     @Override
     public void checkWrite() throws IOException {
-        if (isLost.get() || endsAt - clock.nanoTime() <= 0) {
-            throw lose("it expired before it could be renewed");
+        if (isLost.get() || expiresAtNanos - clock.nanoTime() <= 0) {
+            throw onLeaseLost("it expired before it could be renewed");
         }
     }
 
     @Override
     public void checkDurable() throws IOException {
         checkWrite();
-        if (files.isFollowed(epoch)) {
-            throw lose("another process has taken it over");
+        if (files.hasSuccessor(epoch)) {
+            throw onLeaseLost("another process has taken it over");
         }
     }
 
     /** Halts the process. Only tests go on after this. */
-    private IOException lose(String why) {
-        IOException lost = new IOException("this process has lost its lease on the data directory: " + why);
+    private IOException onLeaseLost(String reason) {
+        IOException error = new IOException("this process has lost its lease on the data directory: " + reason);
         if (!isLost.getAndSet(true)) {
-            faults.fatal("the storage lease of epoch " + epoch + " is lost", lost);
+            faultHandler.onFatalError("the storage lease of epoch " + epoch + " is lost", error);
         }
-        return lost;
+        return error;
     }
 
     /** Ends the lease. Nothing of this process may write after this, and the next one need not wait. */
     @Override
     public void close() throws IOException {
-        stop(watch);
+        stop(watchdog);
         stop(worker);
         synchronized (this) {
             try (file) {
-                if (!isLost.getAndSet(true) && endsAt - clock.nanoTime() > 0) {
-                    LeaseFiles.write(file, record(false));
+                if (!isLost.getAndSet(true) && expiresAtNanos - clock.nanoTime() > 0) {
+                    LeaseFiles.write(file, toRecord(false));
                 }
             }
         }

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
  * how long the content of the lease file has not changed, by its own monotonic clock. Pure. Owned by one thread.
  */
 final class LeaseExpiryDetector {
-    private static final long MILLION = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final long leaseNanos;
     private final long marginNanos;
     private long epoch = -1;
     private String content = "";
-    private long changedBy;
+    private long lastChangeNanos;
 
     /**
      * @param leaseNanos used while the lease file does not tell how long the lease lasts, and when it names less
@@ -28,10 +28,10 @@ final class LeaseExpiryDetector {
      * Whether the lease was over when this process began to read its file. A process that was stopped between two looks
      * does not count the pause, unless the content is still the same after it.
      *
-     * @param before monotonic time before the file was read
-     * @param after monotonic time after it was read
+     * @param readStartNanos monotonic time before the file was read
+     * @param readEndNanos monotonic time after it was read
      */
-    boolean isOver(long newestEpoch, String newestContent, long before, long after) {
+    boolean checkExpired(long newestEpoch, String newestContent, long readStartNanos, long readEndNanos) {
         LeaseRecord lease = LeaseRecord.parse(newestContent);
         if (lease != null && !lease.isHeld()) {
             return true;
@@ -39,13 +39,13 @@ final class LeaseExpiryDetector {
         if (newestEpoch != epoch || !newestContent.equals(content)) {
             epoch = newestEpoch;
             content = newestContent;
-            changedBy = after;
+            lastChangeNanos = readEndNanos;
             return false;
         }
-        return before - changedBy >= leaseNanos(lease) + marginNanos;
+        return readStartNanos - lastChangeNanos >= leaseNanos(lease) + marginNanos;
     }
 
     private long leaseNanos(@Nullable LeaseRecord lease) {
-        return lease == null ? leaseNanos : Math.max(leaseNanos, lease.leaseMillis() * MILLION);
+        return lease == null ? leaseNanos : Math.max(leaseNanos, lease.leaseMillis() * NANOS_PER_MILLI);
     }
 }

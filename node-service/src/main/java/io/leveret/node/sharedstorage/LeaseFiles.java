@@ -22,26 +22,26 @@ import org.jspecify.annotations.Nullable;
 final class LeaseFiles {
     private static final String PREFIX = "lease-";
     /** A process that sleeps through so many epochs would not see that another one has followed it. */
-    private static final int KEPT = 1_000;
+    private static final int RETAINED_EPOCHS = 1_000;
 
-    private final Path folder;
+    private final Path directory;
 
-    LeaseFiles(Path folder) {
-        this.folder = folder;
+    LeaseFiles(Path directory) {
+        this.directory = directory;
     }
 
     private Path path(long epoch) {
-        return folder.resolve(EpochNames.name(PREFIX, epoch));
+        return directory.resolve(EpochNames.format(PREFIX, epoch));
     }
 
     /** The newest epoch, or 0 when the folder never had an owner. */
-    long newest() throws IOException {
+    long newestEpoch() throws IOException {
         return epochs().stream().mapToLong(Long::longValue).max().orElse(0);
     }
 
     private List<Long> epochs() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(each -> EpochNames.number(PREFIX, each))
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(path -> EpochNames.parse(PREFIX, path))
                     .filter(epoch -> epoch > 0)
                     .toList();
         }
@@ -58,16 +58,16 @@ final class LeaseFiles {
 
     /** Begins an epoch. Returns the file for renewals, or null when another process was faster. */
     @Nullable
-    FileChannel begin(long epoch) throws IOException {
+    FileChannel tryCreate(long epoch) throws IOException {
         FileChannel file;
         try {
             file = FileChannel.open(path(epoch), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         } catch (FileAlreadyExistsException e) {
             return null;
         }
-        AtomicFile.fsyncFolder(folder);
+        AtomicFile.fsyncDirectory(directory);
         for (long each : epochs()) {
-            if (each <= epoch - KEPT) {
+            if (each <= epoch - RETAINED_EPOCHS) {
                 Files.deleteIfExists(path(each));
             }
         }
@@ -76,15 +76,15 @@ final class LeaseFiles {
 
     /** Overwrites a lease file. The content is durable when this returns. */
     static void write(FileChannel file, LeaseRecord content) throws IOException {
-        ByteBuffer rest = ByteBuffer.wrap(content.text().getBytes(StandardCharsets.ISO_8859_1));
-        while (rest.hasRemaining()) {
-            file.write(rest, rest.position());
+        ByteBuffer buffer = ByteBuffer.wrap(content.format().getBytes(StandardCharsets.ISO_8859_1));
+        while (buffer.hasRemaining()) {
+            file.write(buffer, buffer.position());
         }
         file.force(false);
     }
 
     /** Whether another process has begun the epoch after this one. @throws IOException when the storage cannot tell */
-    boolean isFollowed(long epoch) throws IOException {
+    boolean hasSuccessor(long epoch) throws IOException {
         return FileTree.exists(path(epoch + 1));
     }
 }

@@ -14,20 +14,21 @@ import org.jspecify.annotations.Nullable;
 record LeaseRecord(boolean isHeld, long renewals, long leaseMillis, String owner) {
     private static final String HELD = "held";
     private static final String FREE = "free";
-    private static final int PARTS = 4;
+    private static final int FIELD_COUNT = 4;
 
-    String text() {
+    String format() {
         return String.format("%s %016d %08d %s%n", isHeld ? HELD : FREE, renewals, leaseMillis, owner);
     }
 
     /** The record in this text, or null when the text is not complete. */
     static @Nullable LeaseRecord parse(String text) {
-        String[] parts = text.split("[ \n]", PARTS + 1);
-        if (parts.length <= PARTS || !(parts[0].equals(HELD) || parts[0].equals(FREE))) {
+        String[] fields = text.split("[ \n]", FIELD_COUNT + 1);
+        if (fields.length <= FIELD_COUNT || !(fields[0].equals(HELD) || fields[0].equals(FREE))) {
             return null;
         }
         try {
-            return new LeaseRecord(parts[0].equals(HELD), Long.parseLong(parts[1]), Long.parseLong(parts[2]), parts[3]);
+            return new LeaseRecord(
+                    fields[0].equals(HELD), Long.parseLong(fields[1]), Long.parseLong(fields[2]), fields[3]);
         } catch (NumberFormatException e) {
             return null;
         }

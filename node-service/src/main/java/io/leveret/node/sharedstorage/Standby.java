@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Standby {
     private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
-    private static final long LOOK_MILLIS = 250;
+    private static final long POLL_MILLIS = 250;
 
     /**
      * This process owns the data folder as long as it has the lease.
@@ -27,74 +27,74 @@ public final class Standby {
      */
     public record Ownership(Path folder, Lease lease) {}
 
-    private final Path data;
+    private final Path dataDirectory;
     private final StandbySettings settings;
     private final NodeClock clock;
-    private final FaultHandler faults;
+    private final FaultHandler faultHandler;
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    /** @param data the folder, which must exist */
-    public Standby(Path data, StandbySettings settings, NodeClock clock, FaultHandler faults) {
-        this.data = data;
+    /** @param dataDirectory the folder, which must exist */
+    public Standby(Path dataDirectory, StandbySettings settings, NodeClock clock, FaultHandler faultHandler) {
+        this.dataDirectory = dataDirectory;
         this.settings = settings;
         this.clock = clock;
-        this.faults = faults;
+        this.faultHandler = faultHandler;
     }
 
     /** Whether the data in this folder belongs to processes that take turns. */
-    public static boolean isUsed(Path data) throws IOException {
-        return FileTree.isFolder(data) && EpochDirectory.isIn(data);
+    public static boolean isSharedDirectory(Path dataDirectory) throws IOException {
+        return FileTree.isDirectory(dataDirectory) && EpochDirectory.existsIn(dataDirectory);
     }
 
     /**
      * Waits for the turn of this process, for as long as another one renews its lease.
      *
-     * @param rehearsal runs once if this process has to wait; it may take some seconds
+     * @param warmUp runs once if this process has to wait; it may take some seconds
      * @throws IOException when the folder is missing or cannot be taken over
      * @throws IllegalStateException when {@link #stop} was called
      */
-    public Ownership await(Runnable rehearsal) throws IOException, InterruptedException {
-        if (!FileTree.isFolder(data)) {
+    public Ownership awaitOwnership(Runnable warmUp) throws IOException, InterruptedException {
+        if (!FileTree.isDirectory(dataDirectory)) {
             throw new IOException(
-                    "the data directory " + data + " does not exist. Check that the shared storage is mounted."
+                    "the data directory " + dataDirectory + " does not exist. Check that the shared storage is mounted."
                             + " For a new node, create the directory there");
         }
-        LeaseFiles files = new LeaseFiles(data);
-        LeaseExpiryDetector judge = new LeaseExpiryDetector(
+        LeaseFiles files = new LeaseFiles(dataDirectory);
+        LeaseExpiryDetector expiryDetector = new LeaseExpiryDetector(
                 settings.lease().toNanos(), settings.margin().toNanos());
-        long seen = -1;
+        long lastLoggedEpoch = -1;
         while (true) {
-            long before = clock.nanoTime();
-            long epoch = files.newest();
+            long readStartNanos = clock.nanoTime();
+            long epoch = files.newestEpoch();
             String content = files.read(epoch);
-            if (epoch == 0 || judge.isOver(epoch, content, before, clock.nanoTime())) {
-                Lease lease = Lease.begin(files, epoch + 1, settings, new Lease.Environment(clock, faults));
+            if (epoch == 0 || expiryDetector.checkExpired(epoch, content, readStartNanos, clock.nanoTime())) {
+                Lease lease = Lease.tryAcquire(files, epoch + 1, settings, new Lease.Environment(clock, faultHandler));
                 if (lease != null) {
-                    return turn(lease);
+                    return takeOwnership(lease);
                 }
-            } else if (epoch != seen) {
-                LOG.info("waiting for {}, which another process owns: {}", data, content.strip());
-                if (seen < 0) {
-                    rehearsal.run();
+            } else if (epoch != lastLoggedEpoch) {
+                LOG.info("waiting for {}, which another process owns: {}", dataDirectory, content.strip());
+                if (lastLoggedEpoch < 0) {
+                    warmUp.run();
                 }
-                seen = epoch;
+                lastLoggedEpoch = epoch;
             }
-            if (stopped.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
-                throw new IllegalStateException("stopped while it waited for " + data);
+            if (stopped.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                throw new IllegalStateException("stopped while it waited for " + dataDirectory);
             }
         }
     }
 
-    private Ownership turn(Lease lease) throws IOException {
-        @Nullable Ownership turn = null;
+    private Ownership takeOwnership(Lease lease) throws IOException {
+        @Nullable Ownership ownership = null;
         try {
             lease.start();
-            LOG.info("this process owns {} in epoch {}", data, lease.epoch());
-            Path folder = new EpochDirectory(data, lease).make();
-            turn = new Ownership(folder, lease);
-            return turn;
+            LOG.info("this process owns {} in epoch {}", dataDirectory, lease.epoch());
+            Path directory = new EpochDirectory(dataDirectory, lease).create();
+            ownership = new Ownership(directory, lease);
+            return ownership;
         } finally {
-            if (turn == null) {
+            if (ownership == null) {
                 lease.close();
             }
         }

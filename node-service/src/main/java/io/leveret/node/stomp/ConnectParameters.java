@@ -14,36 +14,36 @@ import java.util.stream.Stream;
  */
 record ConnectParameters(String version, long sendMillis, long receiveMillis) {
 
-    static final String OLDEST = "1.0";
-    static final String NEWEST = "1.2";
-    static final List<String> VERSIONS = List.of(OLDEST, "1.1", NEWEST);
+    static final String OLDEST_VERSION = "1.0";
+    static final String NEWEST_VERSION = "1.2";
+    static final List<String> VERSIONS = List.of(OLDEST_VERSION, "1.1", NEWEST_VERSION);
 
-    private static final long HEARTBEAT_MILLIS_MIN = 1_000;
-    private static final Pattern HEARTBEATS = Pattern.compile(" *([0-9]{1,10}) *, *([0-9]{1,10}) *");
+    private static final long MIN_HEARTBEAT_MILLIS = 1_000;
+    private static final Pattern HEARTBEAT_PATTERN = Pattern.compile(" *([0-9]{1,10}) *, *([0-9]{1,10}) *");
 
-    static ConnectParameters of(Frame connect) {
-        String accepted = connect.headers().getOrDefault("accept-version", OLDEST);
-        String version = Stream.of(accepted.split(",", -1))
+    static ConnectParameters negotiate(Frame connectFrame) {
+        String acceptedVersions = connectFrame.headers().getOrDefault("accept-version", OLDEST_VERSION);
+        String version = Stream.of(acceptedVersions.split(",", -1))
                 .map(String::strip)
                 .filter(VERSIONS::contains)
                 .max(Comparator.naturalOrder())
                 .orElseThrow(() -> StompException.fatal(
                         "Version mismatch", "Supported versions are " + String.join(",", VERSIONS)));
-        Matcher beats = HEARTBEATS.matcher(connect.headers().getOrDefault("heart-beat", "0,0"));
-        if (!beats.matches()) {
+        Matcher matcher = HEARTBEAT_PATTERN.matcher(connectFrame.headers().getOrDefault("heart-beat", "0,0"));
+        if (!matcher.matches()) {
             throw StompException.fatal(
                     "Bad CONNECT", "'heart-beat' must be two numbers of milliseconds, such as 10000,10000.");
         }
-        return new ConnectParameters(version, interval(beats.group(2)), interval(beats.group(1)));
+        return new ConnectParameters(version, parseInterval(matcher.group(2)), parseInterval(matcher.group(1)));
     }
 
-    private static long interval(String digits) {
+    private static long parseInterval(String digits) {
         long millis = Long.parseLong(digits);
-        return millis == 0 ? 0 : Math.max(HEARTBEAT_MILLIS_MIN, millis);
+        return millis == 0 ? 0 : Math.max(MIN_HEARTBEAT_MILLIS, millis);
     }
 
     /** The frame as this version means it. */
-    Frame read(Frame frame) {
-        return version.equals(OLDEST) ? frame.trimmed() : frame;
+    Frame normalise(Frame frame) {
+        return version.equals(OLDEST_VERSION) ? frame.withTrimmedHeaders() : frame;
     }
 }

@@ -31,7 +31,7 @@ record Destination(Kind kind, String exchange, String key) {
     static Destination of(Frame frame, String topicExchange) {
         String text = frame.header(Frame.DESTINATION);
         if (text == null) {
-            throw StompException.ofFrame(
+            throw StompException.nonFatal(
                     "Missing destination", '"' + frame.command() + "\" must include a 'destination' header");
         } else if (text.startsWith(TEMP_PREFIX)) {
             throw invalid("'" + text + "' is not a valid destination for '" + frame.command() + "'");
@@ -44,28 +44,28 @@ record Destination(Kind kind, String exchange, String key) {
             throw invalid("Destination cannot be blank");
         } else if (text.indexOf('/') < 0) {
             return new Destination(Kind.QUEUE, "", unescape(text));
-        } else if (isUnder(text, "/queue")) {
-            return new Destination(Kind.QUEUE, "", name(text, "/queue", "queue"));
-        } else if (isUnder(text, "/topic")) {
-            return new Destination(Kind.TOPIC, topicExchange, name(text, "/topic", "topic"));
-        } else if (isUnder(text, "/amq/queue")) {
-            return new Destination(Kind.EXISTING_QUEUE, "", name(text, "/amq/queue", "amqqueue"));
-        } else if (isUnder(text, "/exchange")) {
-            return ofExchange(text.substring("/exchange".length()));
+        } else if (hasPathPrefix(text, "/queue")) {
+            return new Destination(Kind.QUEUE, "", parseName(text, "/queue", "queue"));
+        } else if (hasPathPrefix(text, "/topic")) {
+            return new Destination(Kind.TOPIC, topicExchange, parseName(text, "/topic", "topic"));
+        } else if (hasPathPrefix(text, "/amq/queue")) {
+            return new Destination(Kind.EXISTING_QUEUE, "", parseName(text, "/amq/queue", "amqqueue"));
+        } else if (hasPathPrefix(text, "/exchange")) {
+            return parseExchange(text.substring("/exchange".length()));
         } else if (text.startsWith(REPLY_PREFIX) && text.length() > REPLY_PREFIX.length()) {
             return new Destination(Kind.EXISTING_QUEUE, "", unescape(text.substring(REPLY_PREFIX.length())));
         }
-        throw StompException.ofFrame(
+        throw StompException.nonFatal(
                 "Unknown destination",
                 "'" + text + "' is not a valid destination.\nValid destination types are: /temp-queue, "
                         + String.join(", ", PREFIXES) + ".");
     }
 
-    private static boolean isUnder(String text, String prefix) {
+    private static boolean hasPathPrefix(String text, String prefix) {
         return text.startsWith(prefix) && (text.length() == prefix.length() || text.charAt(prefix.length()) == '/');
     }
 
-    private static String name(String text, String prefix, String type) {
+    private static String parseName(String text, String prefix, String type) {
         int start = prefix.length() + 1;
         if (text.length() <= start || text.indexOf('/', start) >= 0) {
             throw invalid("'" + text.substring(prefix.length()) + "' is not a valid " + type + " destination");
@@ -73,27 +73,27 @@ record Destination(Kind kind, String exchange, String key) {
         return unescape(text.substring(start));
     }
 
-    private static Destination ofExchange(String rest) {
-        String[] parts = rest.split("/", -1);
-        if (parts.length < 2 || parts.length > 3 || parts[1].isEmpty()) {
-            throw invalid("'" + rest + "' is not a valid exchange destination");
+    private static Destination parseExchange(String path) {
+        String[] segments = path.split("/", -1);
+        if (segments.length < 2 || segments.length > 3 || segments[1].isEmpty()) {
+            throw invalid("'" + path + "' is not a valid exchange destination");
         }
-        return new Destination(Kind.EXCHANGE, unescape(parts[1]), parts.length == 2 ? "" : unescape(parts[2]));
+        return new Destination(Kind.EXCHANGE, unescape(segments[1]), segments.length == 2 ? "" : unescape(segments[2]));
     }
 
     private static String unescape(String name) {
         if (name.indexOf('\n') >= 0 || name.indexOf('\r') >= 0) {
             throw invalid("A destination cannot have line breaks");
         }
-        return Frame.checkShort("A name in 'destination'", name.replace("%2F", "/"));
+        return Frame.requireShortString("A name in 'destination'", name.replace("%2F", "/"));
     }
 
     private static StompException invalid(String detail) {
-        return StompException.ofFrame("Invalid destination", detail);
+        return StompException.nonFatal("Invalid destination", detail);
     }
 
     /** Whether a subscription has a queue of its own. */
-    boolean isBound() {
+    boolean needsDedicatedQueue() {
         return kind == Kind.TOPIC || kind == Kind.EXCHANGE;
     }
 
@@ -120,7 +120,7 @@ record Destination(Kind kind, String exchange, String key) {
     }
 
     /** The header {@code reply-to} of a MESSAGE: a destination for the answer. */
-    static String ofReplyTo(String replyTo) {
+    static String formatReplyTo(String replyTo) {
         return PREFIXES.stream().anyMatch(replyTo::startsWith) ? replyTo : REPLY_PREFIX + replyTo;
     }
 }

@@ -23,47 +23,47 @@ record Frame(String command, Map<String, String> headers, byte[] body, int memor
         return headers.get(name);
     }
 
-    /** @return {@code otherwise} unless the header is true or false */
-    boolean flag(String name, boolean otherwise) {
+    /** @return {@code defaultValue} unless the header is true or false */
+    boolean booleanHeader(String name, boolean defaultValue) {
         return switch (headers.getOrDefault(name, "")) {
             case "true", "True" -> true;
             case "false", "False" -> false;
-            default -> otherwise;
+            default -> defaultValue;
         };
     }
 
-    /** A header that is a number from {@code least} to {@code most}; null if it is missing. */
+    /** A header that is a number from {@code min} to {@code max}; null if it is missing. */
     @Nullable
-    Long number(String name, long least, long most) {
+    Long longHeader(String name, long min, long max) {
         String text = headers.get(name);
         if (text == null) {
             return null;
         }
         try {
             long number = Long.parseLong(text.strip());
-            if (number >= least && number <= most) {
+            if (number >= min && number <= max) {
                 return number;
             }
         } catch (NumberFormatException e) {
             // refused below
         }
-        String range = most == Long.MAX_VALUE ? "" : " from " + least + " to " + most;
-        throw StompException.ofFrame(
+        String range = max == Long.MAX_VALUE ? "" : " from " + min + " to " + max;
+        throw StompException.nonFatal(
                 "Invalid header", "'" + name + "' must be a whole number" + range + ", but is '" + text + "'.");
     }
 
     /** Clients of STOMP 1.0 may write spaces after the colon. */
-    Frame trimmed() {
+    Frame withTrimmedHeaders() {
         Map<String, String> trimmed = new LinkedHashMap<>(headers);
         trimmed.replaceAll((name, value) -> value.stripLeading());
         return new Frame(command, trimmed, body, memoryBytes);
     }
 
-    /** Names and ids are short strings of AMQP. @param what how the error calls the text */
-    static String checkShort(String what, String text) {
+    /** Names and ids are short strings of AMQP. @param description how the error calls the text */
+    static String requireShortString(String description, String text) {
         if (!ShortString.fits(text)) {
-            throw StompException.ofFrame(
-                    "Invalid header", what + " is longer than " + ShortString.BYTES_MAX + " bytes.");
+            throw StompException.nonFatal(
+                    "Invalid header", description + " is longer than " + ShortString.BYTES_MAX + " bytes.");
         }
         return text;
     }

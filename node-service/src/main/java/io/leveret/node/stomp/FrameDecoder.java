@@ -14,58 +14,58 @@ import java.util.Map;
  * Splits the bytes of a connection into frames. As in RabbitMQ, escapes and CRLF count in every version and every frame.
  * No error repeats a line of the client, because that may be a passcode. One thread.
  *
- * <p>Bound: {@link #HEAD_BYTES_MAX} and one body. The body grows with the bytes that arrive, and needs memory of the
+ * <p>Bound: {@link #MAX_HEADER_SECTION_BYTES} and one body. The body grows with the bytes that arrive, and needs memory of the
  * {@link MessagePool} once it is not small.
  */
 final class FrameDecoder implements IncomingBodies.BodyListener {
 
     /** For the command and all headers. A token fits, and so do the properties into one frame of AMQP. */
-    static final int HEAD_BYTES_MAX = 64 << 10;
+    static final int MAX_HEADER_SECTION_BYTES = 64 << 10;
 
-    static final int HEADERS_MAX = 256;
+    static final int MAX_HEADERS = 256;
 
     /** What the entry of a header takes in memory, beside its text. */
-    private static final int HEADER_BYTES = 128;
+    private static final int HEADER_OVERHEAD_BYTES = 128;
 
-    private static final int COMMAND_LETTERS_MAX = 32;
+    private static final int MAX_COMMAND_LENGTH = 32;
     private static final byte[] EMPTY = new byte[0];
-    private static final ByteProcessor TO_LINE_END = each -> each != '\n' && each != 0;
+    private static final ByteProcessor FIND_LINE_END = each -> each != '\n' && each != 0;
 
     private final Listener listener;
-    private final BodyAllocator memory;
-    private final int bodyBytesMax;
+    private final BodyAllocator allocator;
+    private final int maxBodyBytes;
     private final String limitName;
 
     /** Empty between frames. */
     private String command = "";
 
     private Map<String, String> headers = new LinkedHashMap<>();
-    private int headBytes;
+    private int headerSectionBytes;
 
     /** How many bytes of an incomplete line have been searched for its end. */
-    private int searched;
+    private int scannedBytes;
 
     private boolean isInBody;
 
     /** The content-length; -1 if a NUL ends the body. */
-    private int announced;
+    private int contentLength;
 
     private byte[] body = EMPTY;
-    private int received;
-    private int reserved;
+    private int receivedBytes;
+    private int reservedBytes;
     private IncomingBodies.Reservation reservation = IncomingBodies.Reservation.NONE;
     private boolean isClosed;
-    private long frames;
+    private long frameCount;
 
     interface Listener {
 
         /** The command of a frame has arrived. */
-        void begun(String command);
+        void onCommand(String command);
 
-        void frame(Frame frame);
+        void onFrame(Frame frame);
 
         /** The decoder ignores all further bytes. */
-        void malformed(StompException fault);
+        void onMalformedFrame(StompException error);
 
         /** Whether the next frame must stay in the buffer. */
         default boolean isPaused() {
@@ -73,7 +73,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         }
 
         /** Whether a frame whose body has not arrived yet would go to a stalled queue. */
-        default boolean isDestinationStalled(Frame withoutBody) {
+        default boolean isDestinationStalled(Frame partialFrame) {
             return false;
         }
     }
@@ -84,20 +84,20 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         IncomingBodies.Reservation reserve(int bytes, IncomingBodies.BodyListener listener);
     }
 
-    /** @param limitName the setting behind {@code bodyBytesMax} */
-    FrameDecoder(Listener listener, BodyAllocator memory, int bodyBytesMax, String limitName) {
+    /** @param limitName the setting behind {@code maxBodyBytes} */
+    FrameDecoder(Listener listener, BodyAllocator allocator, int maxBodyBytes, String limitName) {
         this.listener = listener;
-        this.memory = memory;
-        this.bodyBytesMax = bodyBytesMax;
+        this.allocator = allocator;
+        this.maxBodyBytes = maxBodyBytes;
         this.limitName = limitName;
     }
 
     /** Takes all bytes but those of an incomplete line, or until the listener is paused. */
     void decode(ByteBuf in) {
-        boolean isMore = true;
-        while (isMore && !isClosed && in.isReadable() && !listener.isPaused()) {
+        boolean canContinue = true;
+        while (canContinue && !isClosed && in.isReadable() && !listener.isPaused()) {
             try {
-                isMore = isInBody ? readBody(in) : readLine(in);
+                canContinue = isInBody ? readBody(in) : readLine(in);
             } catch (StompException e) {
                 fail(e);
             }
@@ -113,25 +113,25 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
             in.skipBytes(1);
             return true;
         }
-        int end = in.forEachByte(start + searched, in.readableBytes() - searched, TO_LINE_END);
+        int end = in.forEachByte(start + scannedBytes, in.readableBytes() - scannedBytes, FIND_LINE_END);
         int length = end < 0 ? in.readableBytes() : end - start;
-        if (headBytes + length >= HEAD_BYTES_MAX) {
-            throw tooLarge("The command and the headers of a frame may have " + HEAD_BYTES_MAX + " bytes.");
+        if (headerSectionBytes + length >= MAX_HEADER_SECTION_BYTES) {
+            throw tooLarge("The command and the headers of a frame may have " + MAX_HEADER_SECTION_BYTES + " bytes.");
         }
-        searched = end < 0 ? length : 0;
+        scannedBytes = end < 0 ? length : 0;
         if (end < 0) {
             return false;
         }
         if (in.getByte(end) == 0) {
             throw malformed("A NUL came before the empty line that ends the headers.");
         }
-        headBytes += length + 1;
-        String line = text(in, start, length > 0 && in.getByte(end - 1) == '\r' ? length - 1 : length);
+        headerSectionBytes += length + 1;
+        String line = decodeUtf8(in, start, length > 0 && in.getByte(end - 1) == '\r' ? length - 1 : length);
         in.readerIndex(end + 1);
         if (command.isEmpty()) {
-            begin(line);
+            startFrame(line);
         } else if (line.isEmpty()) {
-            beginBody();
+            startBody();
         } else {
             addHeader(line);
         }
@@ -143,7 +143,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         return next == '\n' || next == '\r' || next == 0;
     }
 
-    private static String text(ByteBuf in, int start, int length) {
+    private static String decodeUtf8(ByteBuf in, int start, int length) {
         String text = in.toString(start, length, StandardCharsets.UTF_8);
         if (text.indexOf('\uFFFD') >= 0 && !ByteBufUtil.isText(in, start, length, StandardCharsets.UTF_8)) {
             throw malformed("The command or a header is not UTF-8.");
@@ -152,8 +152,8 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
     }
 
     /** A web page can make a browser post frames to any port, so a line of HTTP must end the connection. */
-    private void begin(String line) {
-        boolean isCommand = line.length() <= COMMAND_LETTERS_MAX;
+    private void startFrame(String line) {
+        boolean isCommand = line.length() <= MAX_COMMAND_LENGTH;
         for (int i = 0; i < line.length() && isCommand; i++) {
             isCommand = line.charAt(i) >= 'A' && line.charAt(i) <= 'Z';
         }
@@ -161,7 +161,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
             throw malformed("A frame must begin with a command in capital letters, such as CONNECT or SEND.");
         }
         command = line;
-        listener.begun(line);
+        listener.onCommand(line);
     }
 
     private void addHeader(String line) {
@@ -170,8 +170,8 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
             throw malformed("A header has no colon. An empty line must separate the headers from the body.");
         }
         headers.putIfAbsent(unescape(line.substring(0, colon)), unescape(line.substring(colon + 1)));
-        if (headers.size() > HEADERS_MAX) {
-            throw tooLarge("A frame may have " + HEADERS_MAX + " headers.");
+        if (headers.size() > MAX_HEADERS) {
+            throw tooLarge("A frame may have " + MAX_HEADERS + " headers.");
         }
     }
 
@@ -179,27 +179,27 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         if (text.indexOf('\\') < 0) {
             return text;
         }
-        StringBuilder plain = new StringBuilder(text.length());
-        int at = 0;
-        while (at < text.length()) {
-            char next = text.charAt(at++);
+        StringBuilder unescaped = new StringBuilder(text.length());
+        int index = 0;
+        while (index < text.length()) {
+            char next = text.charAt(index++);
             if (next == '\\') {
-                int which = at < text.length() ? "\\cnr".indexOf(text.charAt(at++)) : -1;
-                if (which < 0) {
+                int escapeIndex = index < text.length() ? "\\cnr".indexOf(text.charAt(index++)) : -1;
+                if (escapeIndex < 0) {
                     throw malformed("A header has an unknown escape. Write a backslash as \\\\.");
                 }
-                next = "\\:\n\r".charAt(which);
+                next = "\\:\n\r".charAt(escapeIndex);
             }
-            plain.append(next);
+            unescaped.append(next);
         }
-        return plain.toString();
+        return unescaped.toString();
     }
 
-    private void beginBody() {
+    private void startBody() {
         String text = headers.get(Frame.CONTENT_LENGTH);
         long length = text == null ? -1 : parseLength(text);
-        checkBody(length);
-        announced = (int) length;
+        checkBodySize(length);
+        contentLength = (int) length;
         isInBody = true;
     }
 
@@ -215,51 +215,54 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         throw malformed("'content-length' is not a number of bytes.");
     }
 
-    private void checkBody(long bytes) {
-        if (bytes > bodyBytesMax) {
-            throw tooLarge("The body of a frame may have " + bodyBytesMax + " bytes (" + limitName + ").");
+    private void checkBodySize(long bytes) {
+        if (bytes > maxBodyBytes) {
+            throw tooLarge("The body of a frame may have " + maxBodyBytes + " bytes (" + limitName + ").");
         }
     }
 
     private boolean readBody(ByteBuf in) {
-        int missing = announced >= 0 ? announced - received : in.bytesBefore((byte) 0);
-        boolean isComplete = missing >= 0 && missing < in.readableBytes();
-        int length = isComplete ? missing : in.readableBytes();
-        checkBody((long) received + length);
-        if (received + length > body.length) {
-            body = Arrays.copyOf(body, isComplete ? received + length : roomFor(received + length));
+        int remaining = contentLength >= 0 ? contentLength - receivedBytes : in.bytesBefore((byte) 0);
+        boolean isComplete = remaining >= 0 && remaining < in.readableBytes();
+        int length = isComplete ? remaining : in.readableBytes();
+        checkBodySize((long) receivedBytes + length);
+        if (receivedBytes + length > body.length) {
+            body = Arrays.copyOf(body, isComplete ? receivedBytes + length : reserveCapacity(receivedBytes + length));
         }
-        in.readBytes(body, received, length);
-        received += length;
+        in.readBytes(body, receivedBytes, length);
+        receivedBytes += length;
         reservation.onReceived(length);
         if (!isComplete) {
             return false;
         }
         if (in.readByte() != 0) {
-            throw malformed(
-                    "No NUL follows the " + announced + " bytes of 'content-length'. It counts bytes, not characters.");
+            throw malformed("No NUL follows the " + contentLength
+                    + " bytes of 'content-length'. It counts bytes, not characters.");
         }
-        byte[] whole = received == body.length ? body : Arrays.copyOf(body, received);
-        Frame frame =
-                new Frame(command, headers, whole, received + 2 * headBytes + HEADER_BYTES * (headers.size() + 1));
+        byte[] completeBody = receivedBytes == body.length ? body : Arrays.copyOf(body, receivedBytes);
+        Frame frame = new Frame(
+                command,
+                headers,
+                completeBody,
+                receivedBytes + 2 * headerSectionBytes + HEADER_OVERHEAD_BYTES * (headers.size() + 1));
         reset();
-        frames++;
-        listener.frame(frame);
+        frameCount++;
+        listener.onFrame(frame);
         return true;
     }
 
-    private int roomFor(int needed) {
-        int most = announced >= 0 ? announced : bodyBytesMax;
-        int room = Math.min(most, Math.max(needed, 2 * body.length));
-        if (needed <= MessagePool.SMALL_BYTES) {
-            return Math.min(room, MessagePool.SMALL_BYTES);
+    private int reserveCapacity(int requiredBytes) {
+        int maxCapacity = contentLength >= 0 ? contentLength : maxBodyBytes;
+        int capacity = Math.min(maxCapacity, Math.max(requiredBytes, 2 * body.length));
+        if (requiredBytes <= MessagePool.SMALL_BYTES) {
+            return Math.min(capacity, MessagePool.SMALL_BYTES);
         }
-        if (room > reserved) {
-            release();
-            reserved = Math.max(announced, room);
-            reservation = memory.reserve(reserved, this);
+        if (capacity > reservedBytes) {
+            releaseReservation();
+            reservedBytes = Math.max(contentLength, capacity);
+            reservation = allocator.reserve(reservedBytes, this);
         }
-        return room;
+        return capacity;
     }
 
     @Override
@@ -273,21 +276,21 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
     }
 
     @Override
-    public void bodyGranted() {
+    public void onBodyGranted() {
         // The socket is read again, and the body grows with it.
     }
 
     @Override
-    public void bodyRefused() {
+    public void onBodyRefused() {
         fail(StompException.ofCode(
                 "CONTENT_TOO_LARGE",
-                "not enough memory for a message body of " + reserved + " bytes at present, try again later"));
+                "not enough memory for a message body of " + reservedBytes + " bytes at present, try again later"));
     }
 
-    private void fail(StompException fault) {
+    private void fail(StompException error) {
         String receipt = headers.get(Frame.RECEIPT);
         close();
-        listener.malformed(fault.with("receipt-id", receipt));
+        listener.onMalformedFrame(error.withHeader("receipt-id", receipt));
     }
 
     /** Discards an incomplete frame, and ignores all further bytes. */
@@ -299,22 +302,22 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
     private void reset() {
         command = "";
         headers = new LinkedHashMap<>();
-        headBytes = 0;
+        headerSectionBytes = 0;
         isInBody = false;
         body = EMPTY;
-        received = 0;
-        release();
+        receivedBytes = 0;
+        releaseReservation();
     }
 
-    private void release() {
-        IncomingBodies.Reservation was = reservation;
+    private void releaseReservation() {
+        IncomingBodies.Reservation previous = reservation;
         reservation = IncomingBodies.Reservation.NONE;
-        reserved = 0;
-        was.release();
+        reservedBytes = 0;
+        previous.release();
     }
 
-    long frames() {
-        return frames;
+    long frameCount() {
+        return frameCount;
     }
 
     private static StompException malformed(String detail) {

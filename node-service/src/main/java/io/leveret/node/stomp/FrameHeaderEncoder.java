@@ -15,18 +15,18 @@ final class FrameHeaderEncoder {
     /** @param value null adds nothing */
     FrameHeaderEncoder add(String name, @Nullable String value) {
         if (value != null) {
-            escape(name);
+            appendEscaped(name);
             text.append(':');
-            escape(value);
+            appendEscaped(value);
             text.append('\n');
         }
         return this;
     }
 
-    private void escape(String plain) {
-        int from = 0;
-        for (int at = 0; at < plain.length(); at++) {
-            String escaped = switch (plain.charAt(at)) {
+    private void appendEscaped(String raw) {
+        int start = 0;
+        for (int i = 0; i < raw.length(); i++) {
+            String escaped = switch (raw.charAt(i)) {
                 case '\\' -> "\\\\";
                 case ':' -> "\\c";
                 case '\n' -> "\\n";
@@ -35,11 +35,11 @@ final class FrameHeaderEncoder {
                 default -> null;
             };
             if (escaped != null) {
-                text.append(plain, from, at).append(escaped);
-                from = at + 1;
+                text.append(raw, start, i).append(escaped);
+                start = i + 1;
             }
         }
-        text.append(from == 0 ? plain : plain.substring(from));
+        text.append(start == 0 ? raw : raw.substring(start));
     }
 
     /** Everything before the body. Called once. */

@@ -13,9 +13,9 @@ final class FrameOutput {
     private static final byte[] NO_BODY = new byte[0];
 
     /** As in RabbitMQ, a line feed follows the NUL. */
-    private static final byte[] END = {0, '\n'};
+    private static final byte[] FRAME_TERMINATOR = {0, '\n'};
 
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private final SendBuffer out;
     private final Framing framing;
@@ -31,66 +31,67 @@ final class FrameOutput {
         return sentFrames;
     }
 
-    void heartbeat() {
+    void sendHeartbeat() {
         if (!isClosed) {
-            ByteBuf into = out.open();
-            framing.begin(into, framing.opcode(NO_BODY), 1, true);
-            into.writeByte('\n');
+            ByteBuf target = out.openBuffer();
+            framing.writeHeader(target, framing.opcode(NO_BODY), 1, true);
+            target.writeByte('\n');
             sentFrames++;
-            out.written();
+            out.onFrameWritten();
         }
     }
 
-    void receipt(String id) {
+    void sendReceipt(String id) {
         send(new FrameHeaderEncoder("RECEIPT").add("receipt-id", id));
     }
 
-    void error(StompException fault) {
-        FrameHeaderEncoder head = new FrameHeaderEncoder("ERROR")
-                .add("message", fault.title())
+    void sendError(StompException error) {
+        FrameHeaderEncoder headers = new FrameHeaderEncoder("ERROR")
+                .add("message", error.title())
                 .add("content-type", "text/plain")
                 .add("version", String.join(",", ConnectParameters.VERSIONS));
-        fault.headers().forEach(head::add);
-        send(head, (fault.detail() + "\n").getBytes(StandardCharsets.UTF_8));
+        error.headers().forEach(headers::add);
+        send(headers, (error.detail() + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    void send(FrameHeaderEncoder head) {
-        send(head, NO_BODY);
+    void send(FrameHeaderEncoder headers) {
+        send(headers, NO_BODY);
     }
 
-    void send(FrameHeaderEncoder head, byte[] body) {
+    void send(FrameHeaderEncoder headers, byte[] body) {
         if (isClosed) {
             return;
         }
-        byte[] start = head.toBytes(body.length);
+        byte[] headerBytes = headers.toBytes(body.length);
         if (body.length < SendBuffer.LARGE_BODY_BYTES) {
-            int bytes = start.length + body.length + END.length;
-            ByteBuf into = out.open(Framing.BYTES_MAX + bytes);
-            framing.begin(into, framing.opcode(body), bytes, true);
-            into.writeBytes(start).writeBytes(body).writeBytes(END);
+            int bytes = headerBytes.length + body.length + FRAME_TERMINATOR.length;
+            ByteBuf target = out.openBuffer(Framing.MAX_HEADER_BYTES + bytes);
+            framing.writeHeader(target, framing.opcode(body), bytes, true);
+            target.writeBytes(headerBytes).writeBytes(body).writeBytes(FRAME_TERMINATOR);
         } else {
-            ByteBuf into = out.open();
-            framing.begin(into, framing.opcode(body), start.length, false);
-            into.writeBytes(start);
-            out.stream(body.length, (buffer, at) -> writePiece(buffer, body, at));
+            ByteBuf target = out.openBuffer();
+            framing.writeHeader(target, framing.opcode(body), headerBytes.length, false);
+            target.writeBytes(headerBytes);
+            out.streamBody(body.length, (buffer, offset) -> writeChunk(buffer, body, offset));
         }
         sentFrames++;
-        out.written();
+        out.onFrameWritten();
     }
 
-    private int writePiece(ByteBuf into, byte[] body, int at) {
-        int length = Math.min(PIECE_BYTES, body.length - at);
-        boolean isLast = at + length == body.length;
-        framing.begin(into, Framing.CONTINUATION, isLast ? length + END.length : length, isLast);
-        into.writeBytes(body, at, length).writeBytes(END, 0, isLast ? END.length : 0);
-        return at + length;
+    private int writeChunk(ByteBuf target, byte[] body, int offset) {
+        int length = Math.min(CHUNK_BYTES, body.length - offset);
+        boolean isLast = offset + length == body.length;
+        framing.writeHeader(
+                target, Framing.CONTINUATION_OPCODE, isLast ? length + FRAME_TERMINATOR.length : length, isLast);
+        target.writeBytes(body, offset, length).writeBytes(FRAME_TERMINATOR, 0, isLast ? FRAME_TERMINATOR.length : 0);
+        return offset + length;
     }
 
     /** Sends what is left, and then the end of the stream. */
-    void end() {
+    void close() {
         if (!isClosed) {
             isClosed = true;
-            framing.end(out.open());
+            framing.writeClose(out.openBuffer());
             out.shutDownWhenSent();
         }
     }

@@ -17,12 +17,12 @@ public enum Framing {
     BINARY;
 
     /** The header of a fragment has at most this size. */
-    static final int BYTES_MAX = 10;
+    static final int MAX_HEADER_BYTES = 10;
 
-    static final int CONTINUATION = 0;
+    static final int CONTINUATION_OPCODE = 0;
     static final int BINARY_OPCODE = 2;
     static final int CLOSE_OPCODE = 8;
-    static final int LAST = 0x80;
+    static final int FIN_BIT = 0x80;
     static final int LENGTH_16 = 126;
     static final int LENGTH_64 = 127;
 
@@ -37,11 +37,11 @@ public enum Framing {
     }
 
     /** Begins a fragment of so many bytes. */
-    void begin(ByteBuf out, int opcode, int bytes, boolean isLast) {
+    void writeHeader(ByteBuf out, int opcode, int bytes, boolean isLast) {
         if (this == NONE) {
             return;
         }
-        out.writeByte(isLast ? LAST | opcode : opcode);
+        out.writeByte(isLast ? FIN_BIT | opcode : opcode);
         if (bytes < LENGTH_16) {
             out.writeByte(bytes);
         } else if (bytes <= 0xffff) {
@@ -52,9 +52,9 @@ public enum Framing {
     }
 
     /** The last bytes of a connection. */
-    void end(ByteBuf out) {
+    void writeClose(ByteBuf out) {
         if (this != NONE) {
-            begin(out, CLOSE_OPCODE, Short.BYTES, true);
+            writeHeader(out, CLOSE_OPCODE, Short.BYTES, true);
             out.writeShort(NORMAL_CLOSURE);
         }
     }

@@ -23,9 +23,9 @@ final class MessageHeaders {
     private static final String PRIORITY = "priority";
     private static final String TIMESTAMP = "timestamp";
     private static final int PERSISTENT_MODE = 2;
-    private static final int PRIORITY_MAX = 255;
+    private static final int MAX_PRIORITY = 255;
 
-    private static final Map<String, Property> TEXTS = Map.of(
+    private static final Map<String, Property> STRING_PROPERTIES = Map.of(
             "content-type",
             Property.CONTENT_TYPE,
             "content-encoding",
@@ -45,7 +45,7 @@ final class MessageHeaders {
             "app-id",
             Property.APP_ID);
 
-    private static final Set<String> NOT_CUSTOM = Set.of(PERSISTENT, PRIORITY, TIMESTAMP, Frame.DESTINATION);
+    private static final Set<String> STANDARD_HEADERS = Set.of(PERSISTENT, PRIORITY, TIMESTAMP, Frame.DESTINATION);
 
     /**
      * Only the node sets these in a MESSAGE. Many clients take the last of repeated headers, so a publisher could otherwise
@@ -57,25 +57,26 @@ final class MessageHeaders {
     private MessageHeaders() {}
 
     /** The message of a SEND. */
-    static Message toMessage(Destination to, Frame frame) {
+    static Message toMessage(Destination destination, Frame frame) {
         MessagePropertiesBuilder properties = MessageProperties.builder();
-        Map<String, String> custom = new LinkedHashMap<>();
+        Map<String, String> customHeaders = new LinkedHashMap<>();
         frame.headers().forEach((name, value) -> {
-            Property property = TEXTS.get(name);
+            Property property = STRING_PROPERTIES.get(name);
             if (property != null) {
-                properties.text(property, ShortString.fits(value) ? value : Frame.checkShort("'" + name + "'", value));
-            } else if (!NOT_CUSTOM.contains(name)) {
-                custom.put(Frame.checkShort("The name of a header", name), value);
+                properties.text(
+                        property, ShortString.fits(value) ? value : Frame.requireShortString("'" + name + "'", value));
+            } else if (!STANDARD_HEADERS.contains(name)) {
+                customHeaders.put(Frame.requireShortString("The name of a header", name), value);
             }
         });
-        boolean isPersistent = frame.flag(PERSISTENT, false);
-        Long priority = frame.number(PRIORITY, 0, PRIORITY_MAX);
+        boolean isPersistent = frame.booleanHeader(PERSISTENT, false);
+        Long priority = frame.longHeader(PRIORITY, 0, MAX_PRIORITY);
         properties
-                .headers(custom)
+                .headers(customHeaders)
                 .deliveryMode(isPersistent ? PERSISTENT_MODE : -1)
                 .priority(priority == null ? -1 : priority.intValue())
-                .timestamp(frame.number(TIMESTAMP, 0, Long.MAX_VALUE));
-        return new Message(to.exchange(), to.key(), properties.toBytes(), frame.body(), isPersistent);
+                .timestamp(frame.longHeader(TIMESTAMP, 0, Long.MAX_VALUE));
+        return new Message(destination.exchange(), destination.key(), properties.toBytes(), frame.body(), isPersistent);
     }
 
     static Message withReplyTo(Message message, String queue) {
@@ -86,45 +87,45 @@ final class MessageHeaders {
     }
 
     /** Adds the properties of a message, and those of its headers that are strings or integers. */
-    static void addTo(FrameHeaderEncoder head, Message message) {
-        MessageProperties properties = MessageProperties.of(CcHeaders.shown(message.header()));
-        TEXTS.forEach((name, property) -> {
+    static void addTo(FrameHeaderEncoder encoder, Message message) {
+        MessageProperties properties = MessageProperties.of(CcHeaders.withoutBcc(message.header()));
+        STRING_PROPERTIES.forEach((name, property) -> {
             String text = properties.text(property);
-            head.add(name, text != null && property == Property.REPLY_TO ? Destination.ofReplyTo(text) : text);
+            encoder.add(name, text != null && property == Property.REPLY_TO ? Destination.formatReplyTo(text) : text);
         });
         int mode = properties.deliveryMode();
         if (mode >= 0) {
-            head.add(PERSISTENT, mode == PERSISTENT_MODE ? "true" : String.valueOf(mode));
+            encoder.add(PERSISTENT, mode == PERSISTENT_MODE ? "true" : String.valueOf(mode));
         }
         if (properties.has(Property.PRIORITY)) {
-            head.add(PRIORITY, String.valueOf(properties.priority()));
+            encoder.add(PRIORITY, String.valueOf(properties.priority()));
         }
         Long timestamp = properties.timestamp();
         if (timestamp != null) {
-            head.add(TIMESTAMP, Long.toUnsignedString(timestamp));
+            encoder.add(TIMESTAMP, Long.toUnsignedString(timestamp));
         }
         properties.headers().forEach((name, value) -> {
-            boolean isShown = value instanceof String || value instanceof Long || value instanceof Integer;
-            if (isShown && !name.isEmpty() && !RESERVED.contains(trimmed(name))) {
-                head.add(name, String.valueOf(value));
+            boolean isRepresentable = value instanceof String || value instanceof Long || value instanceof Integer;
+            if (isRepresentable && !name.isEmpty() && !RESERVED.contains(trimLikeClient(name))) {
+                encoder.add(name, String.valueOf(value));
             }
         });
     }
 
     /** A name as clients such as stompjs read it. They trim more than {@link String#strip} does. */
-    private static String trimmed(String name) {
-        int from = 0;
-        int to = name.length();
-        while (from < to && isBlank(name.charAt(from))) {
-            from++;
+    private static String trimLikeClient(String name) {
+        int start = 0;
+        int end = name.length();
+        while (start < end && isBlank(name.charAt(start))) {
+            start++;
         }
-        while (from < to && isBlank(name.charAt(to - 1))) {
-            to--;
+        while (start < end && isBlank(name.charAt(end - 1))) {
+            end--;
         }
-        return name.substring(from, to);
+        return name.substring(start, end);
     }
 
-    private static boolean isBlank(char letter) {
-        return Character.isSpaceChar(letter) || Character.isISOControl(letter) || letter == '\uFEFF';
+    private static boolean isBlank(char c) {
+        return Character.isSpaceChar(c) || Character.isISOControl(c) || c == '\uFEFF';
     }
 }

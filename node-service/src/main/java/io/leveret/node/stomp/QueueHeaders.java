@@ -16,31 +16,31 @@ final class QueueHeaders {
 
     static final String NAME_PREFIX = "stomp-subscription";
 
-    private static final List<String> NUMBERS =
+    private static final List<String> NUMERIC_ARGUMENTS =
             List.of("x-expires", "x-max-length", "x-max-length-bytes", "x-max-priority", "x-message-ttl");
-    private static final List<String> TEXTS =
+    private static final List<String> STRING_ARGUMENTS =
             List.of("x-dead-letter-exchange", "x-dead-letter-routing-key", "x-queue-type");
 
     /** In Erlang's external term format: the version, and a tuple of two. */
-    private static final byte[] PAIR = {(byte) 0x83, 0x68, 2};
+    private static final byte[] TUPLE_PREFIX = {(byte) 0x83, 0x68, 2};
 
-    private static final int EMPTY_STRING = 0x6a;
-    private static final int STRING = 0x6b;
+    private static final int EMPTY_STRING_TAG = 0x6a;
+    private static final int STRING_TAG = 0x6b;
 
     private QueueHeaders() {}
 
     static QueueDeclaration declaration(String name, Destination.Kind kind, Frame frame) {
         boolean isShared = kind == Destination.Kind.QUEUE;
-        boolean isDurable = frame.flag("durable", frame.flag("persistent", isShared));
+        boolean isDurable = frame.booleanHeader("durable", frame.booleanHeader("persistent", isShared));
         boolean isExclusive = isShared ? !isDurable : kind == Destination.Kind.EXCHANGE;
         Map<String, Object> arguments = new HashMap<>();
-        for (String each : NUMBERS) {
-            Long number = frame.number(each, Long.MIN_VALUE, Long.MAX_VALUE);
+        for (String each : NUMERIC_ARGUMENTS) {
+            Long number = frame.longHeader(each, Long.MIN_VALUE, Long.MAX_VALUE);
             if (number != null) {
                 arguments.put(each, number);
             }
         }
-        for (String each : TEXTS) {
+        for (String each : STRING_ARGUMENTS) {
             String text = frame.header(each);
             if (text != null) {
                 arguments.put(each, text);
@@ -50,24 +50,24 @@ final class QueueHeaders {
                 name,
                 false,
                 isDurable,
-                frame.flag("exclusive", isExclusive),
-                frame.flag("auto-delete", !isShared || !isDurable),
+                frame.booleanHeader("exclusive", isExclusive),
+                frame.booleanHeader("auto-delete", !isShared || !isDurable),
                 arguments);
     }
 
     /** Whether a SUBSCRIBE or an UNSUBSCRIBE is about a durable subscription. */
     static boolean isDurable(Frame frame) {
-        return frame.flag("durable", false) || frame.flag("persistent", false);
+        return frame.booleanHeader("durable", false) || frame.booleanHeader("persistent", false);
     }
 
     /** The name of a subscription's own queue; null if any new name will do. */
     static @Nullable String fixedName(Destination destination, Frame frame) {
-        String named = frame.header("x-queue-name");
-        if (named != null) {
-            if (named.isEmpty() || named.indexOf('\n') >= 0 || named.indexOf('\r') >= 0) {
-                throw StompException.ofFrame("Invalid header", "'x-queue-name' is empty, or has line breaks.");
+        String explicitName = frame.header("x-queue-name");
+        if (explicitName != null) {
+            if (explicitName.isEmpty() || explicitName.indexOf('\n') >= 0 || explicitName.indexOf('\r') >= 0) {
+                throw StompException.nonFatal("Invalid header", "'x-queue-name' is empty, or has line breaks.");
             }
-            return Frame.checkShort("'x-queue-name'", named);
+            return Frame.requireShortString("'x-queue-name'", explicitName);
         }
         String id = frame.header("id");
         return id != null && isDurable(frame) ? durableName(destination.key(), id) : null;
@@ -76,13 +76,13 @@ final class QueueHeaders {
     /** RabbitMQ hashes the Erlang term {@code {Key, Id}}. With any other name, a migrated subscriber would lose its backlog. */
     static String durableName(String key, String id) {
         ByteArrayOutputStream term = new ByteArrayOutputStream();
-        term.writeBytes(PAIR);
+        term.writeBytes(TUPLE_PREFIX);
         for (String each : List.of(key, id)) {
             byte[] bytes = each.getBytes(StandardCharsets.UTF_8);
             if (bytes.length == 0) {
-                term.write(EMPTY_STRING);
+                term.write(EMPTY_STRING_TAG);
             } else {
-                term.write(STRING);
+                term.write(STRING_TAG);
                 term.write(bytes.length >> Byte.SIZE);
                 term.write(bytes.length);
                 term.writeBytes(bytes);

@@ -12,89 +12,89 @@ import org.jspecify.annotations.Nullable;
  */
 final class Receipts {
 
-    private static final int BYTES_MAX = 4 << 20;
-    private static final int ENTRY_BYTES = 96;
+    private static final int MAX_BYTES = 4 << 20;
+    private static final int ENTRY_OVERHEAD_BYTES = 96;
 
     private final Client client;
-    private final ArrayDeque<PendingResponse> due = new ArrayDeque<>();
+    private final ArrayDeque<PendingResponse> pending = new ArrayDeque<>();
 
     /** SENDs that were answered before an earlier one. */
-    private final TreeSet<Long> early = new TreeSet<>();
+    private final TreeSet<Long> outOfOrderConfirms = new TreeSet<>();
 
     /** SENDs have the numbers of their publisher confirms: 1, 2, 3 … */
-    private long sends;
+    private long sendCount;
 
-    private long answeredUpTo;
+    private long confirmedUpTo;
     private long firstRefused = Long.MAX_VALUE;
-    private long bytes;
-    private boolean isOver;
+    private long pendingBytes;
+    private boolean isFailed;
 
     interface Client {
 
-        void receipt(String id);
+        void sendReceipt(String id);
 
-        void refused(String destination, @Nullable String receipt);
+        void onSendRefused(String destination, @Nullable String receipt);
     }
 
     /** An answer that is due when so many SENDs are answered. */
-    private record PendingResponse(long sends, int bytes, Runnable answer) {}
+    private record PendingResponse(long sendCount, int bytes, Runnable response) {}
 
     Receipts(Client client) {
         this.client = client;
     }
 
     /** A SEND was passed to its queues. */
-    void sent(String destination, @Nullable String receipt) {
-        long number = ++sends;
-        add(destination.length() + (receipt == null ? 0 : receipt.length()), () -> {
-            if (number == firstRefused) {
-                isOver = true;
-                client.refused(destination, receipt);
+    void onSend(String destination, @Nullable String receipt) {
+        long sequence = ++sendCount;
+        enqueue(destination.length() + (receipt == null ? 0 : receipt.length()), () -> {
+            if (sequence == firstRefused) {
+                isFailed = true;
+                client.onSendRefused(destination, receipt);
             } else if (receipt != null) {
-                client.receipt(receipt);
+                client.sendReceipt(receipt);
             }
         });
     }
 
-    /** Answers any other frame, now or later. @param letters of the text that the answer holds */
-    void add(int letters, Runnable answer) {
-        if (isOver) {
+    /** Answers any other frame, now or later. @param textLength of the text that the answer holds */
+    void enqueue(int textLength, Runnable response) {
+        if (isFailed) {
             return;
-        } else if (due.isEmpty() && answeredUpTo == sends) {
-            answer.run();
+        } else if (pending.isEmpty() && confirmedUpTo == sendCount) {
+            response.run();
         } else {
-            PendingResponse last = new PendingResponse(sends, ENTRY_BYTES + 2 * letters, answer);
-            due.add(last);
-            bytes += last.bytes;
+            PendingResponse entry = new PendingResponse(sendCount, ENTRY_OVERHEAD_BYTES + 2 * textLength, response);
+            pending.add(entry);
+            pendingBytes += entry.bytes;
         }
     }
 
-    /** Notes a publisher confirm. {@link #release} must follow. */
-    void confirmed(long number, boolean isMultiple, boolean isConfirmed) {
+    /** Notes a publisher confirm. {@link #flush} must follow. */
+    void onConfirm(long sequence, boolean isMultiple, boolean isConfirmed) {
         if (!isConfirmed) {
-            firstRefused = Math.min(firstRefused, isMultiple ? answeredUpTo + 1 : number);
+            firstRefused = Math.min(firstRefused, isMultiple ? confirmedUpTo + 1 : sequence);
         }
-        if (isMultiple || number == answeredUpTo + 1) {
-            answeredUpTo = number;
+        if (isMultiple || sequence == confirmedUpTo + 1) {
+            confirmedUpTo = sequence;
         } else {
-            early.add(number);
+            outOfOrderConfirms.add(sequence);
         }
-        while (!early.isEmpty() && early.first() <= answeredUpTo + 1) {
-            answeredUpTo = Math.max(answeredUpTo, early.first());
-            early.pollFirst();
+        while (!outOfOrderConfirms.isEmpty() && outOfOrderConfirms.first() <= confirmedUpTo + 1) {
+            confirmedUpTo = Math.max(confirmedUpTo, outOfOrderConfirms.first());
+            outOfOrderConfirms.pollFirst();
         }
     }
 
     /** Gives the answers that are due. */
-    void release() {
-        while (!isOver && !due.isEmpty() && due.element().sends <= answeredUpTo) {
-            PendingResponse first = due.remove();
-            bytes -= first.bytes;
-            first.answer.run();
+    void flush() {
+        while (!isFailed && !pending.isEmpty() && pending.element().sendCount <= confirmedUpTo) {
+            PendingResponse entry = pending.remove();
+            pendingBytes -= entry.bytes;
+            entry.response.run();
         }
     }
 
     boolean isFull() {
-        return bytes >= BYTES_MAX;
+        return pendingBytes >= MAX_BYTES;
     }
 }

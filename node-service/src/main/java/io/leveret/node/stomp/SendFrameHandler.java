@@ -11,8 +11,8 @@ final class SendFrameHandler {
     private final Session session;
     private final StompConfig config;
     private final ChannelPublisher publisher;
-    private final PublisherBlocker block;
-    private final SharedQueues shared;
+    private final PublisherBlocker publisherBlock;
+    private final SharedQueues sharedQueues;
     private final Subscriptions subscriptions;
     private final Transactions transactions;
     private final Receipts receipts;
@@ -21,16 +21,16 @@ final class SendFrameHandler {
             Session session,
             StompConfig config,
             ChannelPublisher publisher,
-            PublisherBlocker block,
-            SharedQueues shared,
+            PublisherBlocker publisherBlock,
+            SharedQueues sharedQueues,
             Subscriptions subscriptions,
             Transactions transactions,
             Receipts receipts) {
         this.session = session;
         this.config = config;
         this.publisher = publisher;
-        this.block = block;
-        this.shared = shared;
+        this.publisherBlock = publisherBlock;
+        this.sharedQueues = sharedQueues;
         this.subscriptions = subscriptions;
         this.transactions = transactions;
         this.receipts = receipts;
@@ -38,38 +38,42 @@ final class SendFrameHandler {
 
     void send(Frame frame) {
         if (frame.header(MessageHeaders.MESSAGE_ID) != null) {
-            throw StompException.ofFrame("Invalid header", "'message-id' is not allowed on 'SEND'.");
+            throw StompException.nonFatal("Invalid header", "'message-id' is not allowed on 'SEND'.");
         }
-        Destination to = Destination.of(frame, config.topicExchange());
-        Message message = MessageHeaders.toMessage(to, frame);
-        boolean isHeld = transactions.isPart(frame);
+        Destination destination = Destination.of(frame, config.topicExchange());
+        Message message = MessageHeaders.toMessage(destination, frame);
+        boolean isTransactional = transactions.isTransactional(frame);
         String replyTo = frame.header(MessageHeaders.REPLY_TO);
         if (replyTo != null && replyTo.startsWith(Destination.TEMP_PREFIX)) {
-            subscriptions.replyQueue(
-                    replyTo, queue -> send(to, frame, MessageHeaders.withReplyTo(message, queue), isHeld));
+            subscriptions.ensureReplyQueue(
+                    replyTo,
+                    queue -> send(destination, frame, MessageHeaders.withReplyTo(message, queue), isTransactional));
         } else {
-            send(to, frame, message, isHeld);
+            send(destination, frame, message, isTransactional);
         }
     }
 
     /** A message of a transaction is checked now, so that no commit fails halfway for it. It is routed at the commit. */
-    private void send(Destination to, Frame frame, Message message, boolean isHeld) {
-        block.publishing();
-        CompletionStage<Void> unblocked = block.end();
+    private void send(Destination destination, Frame frame, Message message, boolean isTransactional) {
+        publisherBlock.onPublishStarted();
+        CompletionStage<Void> unblocked = publisherBlock.whenUnblocked();
         if (unblocked != null) {
-            session.await(unblocked, nothing -> session.whenChecked(() -> send(to, frame, message, isHeld)));
+            session.await(
+                    unblocked,
+                    ignored -> session.runAuthorized(() -> send(destination, frame, message, isTransactional)));
             return;
         }
-        ChannelPublisher.IncomingPublish content = new ChannelPublisher.IncomingPublish(message, false, false);
-        shared.ensure(
-                to,
+        ChannelPublisher.IncomingPublish incomingPublish = new ChannelPublisher.IncomingPublish(message, false, false);
+        sharedQueues.ensureDeclared(
+                destination,
                 frame,
-                () -> publisher.admit(content, routed -> {
-                    if (isHeld) {
-                        transactions.holdSend(frame, () -> send(to, frame, message, false));
+                () -> publisher.admit(incomingPublish, routed -> {
+                    if (isTransactional) {
+                        transactions.holdSend(frame, () -> send(destination, frame, message, false));
                     } else {
-                        publisher.take(content, routed);
-                        receipts.sent(frame.headers().getOrDefault(Frame.DESTINATION, ""), frame.header(Frame.RECEIPT));
+                        publisher.dispatch(incomingPublish, routed);
+                        receipts.onSend(
+                                frame.headers().getOrDefault(Frame.DESTINATION, ""), frame.header(Frame.RECEIPT));
                     }
                 }));
     }

@@ -12,10 +12,10 @@ interface Session extends ChannelContext {
     String version();
 
     /** Sends the RECEIPT of a frame, if it asks for one. */
-    void done(Frame frame);
+    void completeFrame(Frame frame);
 
     /** Suspends the channel until all its SENDs are confirmed. After a refusal it never goes on. */
-    void afterConfirms(Runnable then);
+    void afterConfirms(Runnable continuation);
 
     /** Runs these steps before the frames that wait. */
     void runFirst(List<Runnable> steps);

@@ -8,20 +8,20 @@ import java.util.Map;
 
 /**
  * Declares the queues behind {@code /queue/} for one connection: at their first use, and again when they have been deleted,
- * so that no message with a RECEIPT goes nowhere. Used on the connection's event loop. Bound: {@link #REMEMBERED_MAX}.
+ * so that no message with a RECEIPT goes nowhere. Used on the connection's event loop. Bound: {@link #MAX_CACHED_DECLARATIONS}.
  */
 final class SharedQueues {
 
-    private static final int REMEMBERED_MAX = 1_024;
+    private static final int MAX_CACHED_DECLARATIONS = 1_024;
 
     private final ConnectionContext context;
     private final ChannelQueues queues;
 
     /** Later frames need not repeat the arguments of a queue. */
-    private final Map<String, QueueDeclaration> declared = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<String, QueueDeclaration> declarations = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, QueueDeclaration> eldest) {
-            return size() > REMEMBERED_MAX;
+            return size() > MAX_CACHED_DECLARATIONS;
         }
     };
 
@@ -31,22 +31,22 @@ final class SharedQueues {
     }
 
     /** Goes on at once for other kinds of destinations. */
-    void ensure(Destination destination, Frame frame, Runnable then) {
+    void ensureDeclared(Destination destination, Frame frame, Runnable onReady) {
         if (destination.kind() != Destination.Kind.QUEUE) {
-            then.run();
+            onReady.run();
             return;
         }
         String name = destination.key();
-        QueueDeclaration before = declared.get(name);
-        if (before != null && context.vhost().isCurrent() && context.vhost().findQueue(name, context.owner()) != null) {
-            then.run();
+        QueueDeclaration cached = declarations.get(name);
+        if (cached != null && context.vhost().isCurrent() && context.vhost().findQueue(name, context.owner()) != null) {
+            onReady.run();
             return;
         }
         QueueDeclaration declaration =
-                before == null ? QueueHeaders.declaration(name, destination.kind(), frame) : before;
+                cached == null ? QueueHeaders.declaration(name, destination.kind(), frame) : cached;
         queues.declare(declaration, queue -> {
-            declared.put(name, declaration);
-            then.run();
+            declarations.put(name, declaration);
+            onReady.run();
         });
     }
 }

@@ -30,21 +30,21 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     private static final Logger LOG = LoggerFactory.getLogger(StompChannel.class);
 
     /** How long an ERROR that closes the connection waits for the RECEIPTs before it. */
-    private static final long FAILING_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long ERROR_FLUSH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ConnectionContext context;
     private final StompConfig config;
-    private final ConnectParameters greeting;
+    private final ConnectParameters connectParameters;
     private final FrameOutput out;
     private final Host host;
     private final String id;
     private final ChannelCommands commands;
-    private final OpenChannel parts;
-    private final PublisherBlocker block;
+    private final OpenChannel channel;
+    private final PublisherBlocker publisherBlock;
     private final Receipts receipts = new Receipts(this);
     private final Transactions transactions;
     private final Subscriptions subscriptions;
-    private final SendFrameHandler sends;
+    private final SendFrameHandler sendHandler;
 
     /** Of the frame that an error is about. The frame is not kept, because an idle connection would hold its body. */
     private @Nullable String currentReceipt;
@@ -52,10 +52,10 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     private @Nullable String currentTransaction;
 
     private Cancellable timer = () -> {};
-    private boolean isReleasePlanned;
+    private boolean isFlushScheduled;
     private boolean hasLoggedError;
-    private boolean isEnded;
-    private long usedAtMillis;
+    private boolean isClosed;
+    private long lastUsedMillis;
 
     /** The connection as its channel sees it. */
     interface Host {
@@ -64,59 +64,59 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         boolean isDisconnected();
 
         /** Whether the connection has ended, and its exclusive queues are being deleted. Any thread. */
-        boolean isGone();
+        boolean isConnectionClosed();
 
         /** The client has sent DISCONNECT, and all its SENDs are confirmed. */
-        void leave(@Nullable String receipt);
+        void onDisconnectFrame(@Nullable String receipt);
 
         /** Sends the ERROR, and closes the connection. */
-        void close(StompException fault);
+        void close(StompException error);
     }
 
     StompChannel(
             ConnectionContext context,
             ConnectionRegistry registry,
             StompConfig config,
-            ConnectParameters greeting,
+            ConnectParameters connectParameters,
             FrameOutput out,
             Host host) {
         this.context = context;
         this.config = config;
-        this.greeting = greeting;
+        this.connectParameters = connectParameters;
         this.out = out;
         this.host = host;
         id = context.vhost().generateName("session");
         commands = new ChannelCommands(context, this, StompException.class);
-        parts = new OpenChannel(this, context, registry, host::isGone);
-        parts.publisher().select();
-        block = new PublisherBlocker(registry, context, reason -> {});
+        channel = new OpenChannel(this, context, registry, host::isConnectionClosed);
+        channel.publisher().enableConfirms();
+        publisherBlock = new PublisherBlocker(registry, context, reason -> {});
         transactions = new Transactions(this, context.window());
-        SharedQueues shared = new SharedQueues(context, parts.queues());
-        subscriptions = new Subscriptions(this, context, config, out, parts, shared, transactions);
-        sends = new SendFrameHandler(
-                this, config, parts.publisher(), block, shared, subscriptions, transactions, receipts);
-        usedAtMillis = context.clock().currentTimeMillis();
+        SharedQueues sharedQueues = new SharedQueues(context, channel.queues());
+        subscriptions = new Subscriptions(this, context, config, out, channel, sharedQueues, transactions);
+        sendHandler = new SendFrameHandler(
+                this, config, channel.publisher(), publisherBlock, sharedQueues, subscriptions, transactions, receipts);
+        lastUsedMillis = context.clock().currentTimeMillis();
     }
 
-    /** @param admitted runs when the limits for channels have let this one in */
-    void open(Runnable admitted) {
+    /** @param onAdmitted runs when the limits for channels have let this one in */
+    void open(Runnable onAdmitted) {
         if (isOpen()) {
-            watchTimeouts();
-            parts.awaitAdmission(admitted);
+            scheduleTimeoutCheck();
+            channel.awaitAdmission(onAdmitted);
         }
     }
 
     void offer(Frame frame) {
-        commands.offer(greeting.read(frame), frame.memoryBytes());
+        commands.offer(connectParameters.normalise(frame), frame.memoryBytes());
     }
 
-    boolean isDestinationStalled(Frame withoutBody) {
+    boolean isDestinationStalled(Frame partialFrame) {
         try {
-            Frame frame = greeting.read(withoutBody);
-            return parts.publisher()
+            Frame frame = connectParameters.normalise(partialFrame);
+            return channel.publisher()
                     .isDestinationStalled(
                             MessageHeaders.toMessage(Destination.of(frame, config.topicExchange()), frame));
-        } catch (StompException reportedWhenComplete) {
+        } catch (StompException reportedLater) {
             return false;
         }
     }
@@ -133,8 +133,9 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
 
     @Override
     public void run(Object command) {
-        usedAtMillis =
-                parts.publisher().isInBatch() ? usedAtMillis : context.clock().currentTimeMillis();
+        lastUsedMillis = channel.publisher().isInBatch()
+                ? lastUsedMillis
+                : context.clock().currentTimeMillis();
         if (!(command instanceof Frame frame)) {
             ((Runnable) command).run();
             return;
@@ -146,7 +147,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
             return;
         }
         switch (frame.command()) {
-            case "SEND" -> sends.send(frame);
+            case "SEND" -> sendHandler.send(frame);
             case "ACK", "NACK" -> subscriptions.settle(frame);
             case "SUBSCRIBE" -> {
                 if (!host.isDisconnected()) {
@@ -157,19 +158,19 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
             case "BEGIN" -> transactions.begin(frame);
             case "COMMIT" -> transactions.commit(frame);
             case "ABORT" -> transactions.abort(frame);
-            case "DISCONNECT" -> afterConfirms(() -> host.leave(frame.header(Frame.RECEIPT)));
-            case "CONNECT", "STOMP" -> throw StompException.ofFrame("Illegal command", "You have logged in already");
+            case "DISCONNECT" -> afterConfirms(() -> host.onDisconnectFrame(frame.header(Frame.RECEIPT)));
+            case "CONNECT", "STOMP" -> throw StompException.nonFatal("Illegal command", "You have logged in already");
             default ->
-                throw StompException.ofFrame("Bad command", "Could not interpret command \"" + frame.command() + '"');
+                throw StompException.nonFatal("Bad command", "Could not interpret command \"" + frame.command() + '"');
         }
     }
 
     /** An error within a transaction closes the connection, because its COMMIT would publish only a part. */
     @Override
-    public void failed(Throwable cause) {
-        StompException fault = StompException.of(cause).with("receipt-id", currentReceipt);
-        if (fault.isFatal() || transactions.isOpen(currentTransaction)) {
-            fail(fault);
+    public void onCommandFailed(Throwable cause) {
+        StompException error = StompException.of(cause).withHeader("receipt-id", currentReceipt);
+        if (error.isFatal() || transactions.isOpen(currentTransaction)) {
+            fail(error);
             return;
         }
         if (!hasLoggedError) {
@@ -177,32 +178,34 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
             LOG.warn(
                     "connection {} sent an invalid frame; further ones are not logged. {}",
                     context.name(),
-                    fault.forLog());
+                    error.forLog());
         }
-        receipts.add(fault.detail().length() + String.valueOf(currentReceipt).length(), () -> out.error(fault));
+        receipts.enqueue(
+                error.detail().length() + String.valueOf(currentReceipt).length(), () -> out.sendError(error));
     }
 
     /** Takes no further frame, and closes the connection after the RECEIPTs of the earlier ones. */
-    void fail(StompException fault) {
+    void fail(StompException error) {
         if (commands.isOpen()) {
-            commands.end();
+            commands.close();
             timer.cancel();
-            timer = context.executor().schedule(() -> host.close(fault), FAILING_NANOS_MAX);
-            receipts.add(0, () -> host.close(fault));
+            timer = context.executor().schedule(() -> host.close(error), ERROR_FLUSH_TIMEOUT_NANOS);
+            receipts.enqueue(0, () -> host.close(error));
         }
     }
 
-    private void watchTimeouts() {
+    private void scheduleTimeoutCheck() {
         timer = context.executor()
-                .schedule(this::checkTimeouts, ChannelTimeouts.checkNanos(config.settleTimeoutMillis()));
+                .schedule(this::checkTimeouts, ChannelTimeouts.checkIntervalNanos(config.settleTimeoutMillis()));
     }
 
     private void checkTimeouts() {
-        BrokerException overdue = parts.consumers().timeouts().overdue(number(), config.settleTimeoutMillis());
-        if (overdue == null) {
-            watchTimeouts();
+        BrokerException timeoutError =
+                channel.consumers().timeouts().checkForTimeout(number(), config.settleTimeoutMillis());
+        if (timeoutError == null) {
+            scheduleTimeoutCheck();
         } else {
-            fail(StompException.of(overdue));
+            fail(StompException.of(timeoutError));
         }
     }
 
@@ -213,7 +216,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
 
     @Override
     public String version() {
-        return greeting.version();
+        return connectParameters.version();
     }
 
     @Override
@@ -227,18 +230,18 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     }
 
     @Override
-    public void done(Frame frame) {
+    public void completeFrame(Frame frame) {
         String receipt = frame.header(Frame.RECEIPT);
         if (receipt != null) {
-            receipts.add(receipt.length(), () -> out.receipt(receipt));
+            receipts.enqueue(receipt.length(), () -> out.sendReceipt(receipt));
         }
     }
 
     @Override
-    public void afterConfirms(Runnable then) {
+    public void afterConfirms(Runnable continuation) {
         CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
-        receipts.add(0, () -> confirmed.complete(true));
-        await(confirmed, all -> whenChecked(then));
+        receipts.enqueue(0, () -> confirmed.complete(true));
+        await(confirmed, ignored -> runAuthorized(continuation));
     }
 
     @Override
@@ -249,32 +252,32 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     /** The answers follow when the publisher has reported all its confirms, because they may lead to further publishes. */
     @Override
     public void confirm(long tag, boolean isMultiple, boolean isConfirmed) {
-        receipts.confirmed(tag, isMultiple, isConfirmed);
-        if (!isReleasePlanned) {
-            isReleasePlanned = true;
+        receipts.onConfirm(tag, isMultiple, isConfirmed);
+        if (!isFlushScheduled) {
+            isFlushScheduled = true;
             context.executor().atEndOfBatch(() -> {
-                isReleasePlanned = false;
-                receipts.release();
+                isFlushScheduled = false;
+                receipts.flush();
             });
         }
     }
 
     @Override
-    public void receipt(String receipt) {
-        out.receipt(receipt);
+    public void sendReceipt(String receipt) {
+        out.sendReceipt(receipt);
     }
 
     @Override
-    public void refused(String destination, @Nullable String receipt) {
+    public void onSendRefused(String destination, @Nullable String receipt) {
         host.close(StompException.fatal(
                         "Message refused",
                         "A queue behind '" + destination + "' has refused a message: it is full and rejects publishes,"
                                 + " or it has no leader. Send all messages since the last RECEIPT again later.")
-                .with("receipt-id", receipt));
+                .withHeader("receipt-id", receipt));
     }
 
     @Override
-    public void returned(Message message) {
+    public void returnMessage(Message message) {
         throw new IllegalStateException("no SEND is mandatory");
     }
 
@@ -285,19 +288,19 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
 
     /** RabbitMQ leaves the connection open, and many clients then wait for ever. After a close they subscribe again. */
     @Override
-    public void cancelled(String consumerTag) {
-        StompSubscription lost = subscriptions.get(consumerTag);
+    public void onConsumerCancelled(String consumerTag) {
+        StompSubscription subscription = subscriptions.get(consumerTag);
         fail(StompException.fatal(
                         "Server cancelled subscription",
                         "The server has canceled a subscription.\nNo more messages will be delivered for '"
                                 + consumerTag + "': its queue was deleted, or has no leader.")
-                .with(MessageHeaders.SUBSCRIPTION, lost.id()));
+                .withHeader(MessageHeaders.SUBSCRIPTION, subscription.id()));
     }
 
     @Override
     public <T extends @Nullable Object> void await(
-            CompletionStage<T> stage, Consumer<T> then, Predicate<Throwable> onFailure) {
-        commands.await(stage, then, onFailure);
+            CompletionStage<T> stage, Consumer<T> continuation, Predicate<Throwable> onFailure) {
+        commands.await(stage, continuation, onFailure);
     }
 
     @Override
@@ -306,31 +309,31 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     }
 
     void unblock() {
-        block.cleared();
+        publisherBlock.onAlarmCleared();
     }
 
     /** The socket accepts more bytes again. */
-    void writable() {
+    void onWritable() {
         commands.drain();
-        parts.consumers().writable();
+        channel.consumers().onWritable();
     }
 
     /** The queues get back what is unsettled. Any number of times. */
-    void end() {
-        if (!isEnded) {
-            isEnded = true;
+    void close() {
+        if (!isClosed) {
+            isClosed = true;
             timer.cancel();
-            commands.end();
-            transactions.end();
-            parts.end();
-            subscriptions.end();
-            parts.free();
+            commands.close();
+            transactions.abortAll();
+            channel.close();
+            subscriptions.close();
+            channel.release();
         }
     }
 
     List<ChannelStatistics> statistics(InetSocketAddress peer) {
-        return isEnded
+        return isClosed
                 ? List.of()
-                : List.of(parts.statistics(peer, commands.isOpen(), usedAtMillis, config.settleTimeoutMillis()));
+                : List.of(channel.statistics(peer, commands.isOpen(), lastUsedMillis, config.settleTimeoutMillis()));
     }
 }

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>Unlike in AMQP, a client may send frames without waiting for any answer, and then close its socket. So the connection
  * outlives its socket until the frames that have arrived are done, or its {@link DrainTimeout} expires.
  *
- * <p>Bound: before the login, {@link #EARLY_BYTES_MAX} are decoded. The {@link ReadingGate} bounds what is read after it.
+ * <p>Bound: before the login, {@link #MAX_PRE_LOGIN_BYTES} are decoded. The {@link ReadingGate} bounds what is read after it.
  */
 final class StompConnection
         implements ClientProtocol.Connection,
@@ -53,10 +53,11 @@ final class StompConnection
     private static final Logger LOG = LoggerFactory.getLogger(StompConnection.class);
 
     /** No body of this size needs memory of the pool. */
-    private static final int EARLY_BYTES_MAX = Math.min(FrameDecoder.HEAD_BYTES_MAX, MessagePool.SMALL_BYTES);
+    private static final int MAX_PRE_LOGIN_BYTES =
+            Math.min(FrameDecoder.MAX_HEADER_SECTION_BYTES, MessagePool.SMALL_BYTES);
 
-    private static final long DRAINING_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
-    private static final long CLOSING_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long DRAIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Frame IMPLICIT_CONNECT = new Frame("", Map.of(), new byte[0], 0);
 
     private final Channel socket;
@@ -65,25 +66,25 @@ final class StompConnection
     private final ClientServer server;
     private final SerialExecutor executor;
     private final PublishWindow window;
-    private final ReadingGate reading;
+    private final ReadingGate readingGate;
     private final IncomingBodies bodies;
     private final ReadCoalescer pauses;
     private final SendBuffer buffer;
     private final FrameOutput out;
     private final FrameDecoder decoder;
-    private final int bodyBytesMax;
+    private final int maxBodyBytes;
     private final List<HeartbeatTimer> heartbeats = new ArrayList<>();
-    private final CompletableFuture<Void> gone = new CompletableFuture<>();
+    private final CompletableFuture<Void> closeFuture = new CompletableFuture<>();
     private final long connectedAtMillis;
 
     /** The frames behind CONNECT that arrive before the login has succeeded. */
-    private final List<Frame> early = new ArrayList<>();
+    private final List<Frame> preLoginFrames = new ArrayList<>();
 
     private State state = State.NEW;
     private volatile Endpoints endpoints;
-    private ConnectParameters greeting = new ConnectParameters(ConnectParameters.OLDEST, 0, 0);
-    private boolean isConnectedDue;
-    private int earlyBytes;
+    private ConnectParameters connectParameters = new ConnectParameters(ConnectParameters.OLDEST_VERSION, 0, 0);
+    private boolean shouldSendConnected;
+    private int preLoginBytes;
     private boolean isWaitingForLogin;
     private boolean isDisconnected;
     private long receivedBytes;
@@ -117,51 +118,53 @@ final class StompConnection
         this.server = server;
         this.executor = executor;
         window = new PublishWindow(server.services().memory(), server.services().isCongested(), executor);
-        reading = new ReadingGate(socket, window);
-        pauses = new ReadCoalescer(reading, executor, server.clock());
-        buffer = new SendBuffer(socket, executor, reading, server.services().spool(), this::writable, this::giveUp);
+        readingGate = new ReadingGate(socket, window);
+        pauses = new ReadCoalescer(readingGate, executor, server.clock());
+        buffer =
+                new SendBuffer(socket, executor, readingGate, server.services().spool(), this::onWritable, this::abort);
         out = new FrameOutput(buffer, transport.framing());
-        bodyBytesMax = Math.min(transport.bodyBytesMax(), server.limits().messageBytesMax());
-        bodies = new IncomingBodies(window, executor, reading);
+        maxBodyBytes = Math.min(transport.maxBodyBytes(), server.limits().maxMessageBytes());
+        bodies = new IncomingBodies(window, executor, readingGate);
         decoder = new FrameDecoder(
                 this,
                 bodies::reserve,
-                bodyBytesMax,
-                bodyBytesMax == transport.bodyBytesMax() ? transport.limitName() : "max_message_size");
+                maxBodyBytes,
+                maxBodyBytes == transport.maxBodyBytes() ? transport.limitName() : "max_message_size");
         connectedAtMillis = server.clock().currentTimeMillis();
-        timeout = executor.schedule(this::loginTimedOut, config.loginTimeout().toNanos());
+        timeout = executor.schedule(this::onLoginTimeout, config.loginTimeout().toNanos());
     }
 
-    private void loginTimedOut() {
+    private void onLoginTimeout() {
         close(StompException.fatal(
                 "Login timeout", "No login within " + config.loginTimeout().toSeconds() + " s (stomp.login_timeout)."));
     }
 
     @Override
-    public void received(ByteBuf in, int newBytes) {
+    public void onBytesReceived(ByteBuf in, int newBytes) {
         receivedBytes += newBytes;
         if (channel == null) {
-            ByteBuf allowed = in.slice(in.readerIndex(), Math.min(in.readableBytes(), EARLY_BYTES_MAX - earlyBytes));
-            boolean isCut = allowed.readableBytes() < in.readableBytes();
+            ByteBuf allowed =
+                    in.slice(in.readerIndex(), Math.min(in.readableBytes(), MAX_PRE_LOGIN_BYTES - preLoginBytes));
+            boolean isTruncated = allowed.readableBytes() < in.readableBytes();
             decoder.decode(allowed);
-            earlyBytes += allowed.readerIndex();
+            preLoginBytes += allowed.readerIndex();
             in.skipBytes(allowed.readerIndex());
-            if (isCut && state == State.NEW) {
-                close(FrameDecoder.tooLarge("CONNECT may have " + EARLY_BYTES_MAX + " bytes."));
-            } else if (isCut && state == State.LOGGING_IN && !isWaitingForLogin) {
+            if (isTruncated && state == State.NEW) {
+                close(FrameDecoder.tooLarge("CONNECT may have " + MAX_PRE_LOGIN_BYTES + " bytes."));
+            } else if (isTruncated && state == State.LOGGING_IN && !isWaitingForLogin) {
                 isWaitingForLogin = true;
-                reading.backlog(true);
+                readingGate.onBacklogChanged(true);
             }
         }
         if (state != State.NEW && state != State.LOGGING_IN) {
             decoder.decode(in);
         }
-        window.settle();
+        window.syncWithPool();
         pauses.afterRead(newBytes);
     }
 
     @Override
-    public void begun(String command) {
+    public void onCommand(String command) {
         if (state != State.NEW || command.equals("CONNECT") || command.equals("STOMP")) {
             return;
         }
@@ -173,48 +176,48 @@ final class StompConnection
     }
 
     @Override
-    public void frame(Frame frame) {
+    public void onFrame(Frame frame) {
         if (channel != null) {
             channel.offer(frame);
         } else if (state == State.NEW) {
-            greeting = ConnectParameters.of(frame);
-            isConnectedDue = true;
-            logIn(greeting.read(frame));
+            connectParameters = ConnectParameters.negotiate(frame);
+            shouldSendConnected = true;
+            logIn(connectParameters.normalise(frame));
         } else {
-            early.add(frame);
+            preLoginFrames.add(frame);
         }
     }
 
     @Override
     public boolean isPaused() {
-        return reading.isPaused();
+        return readingGate.isPaused();
     }
 
     @Override
-    public boolean isDestinationStalled(Frame withoutBody) {
-        return channel != null && channel.isDestinationStalled(withoutBody);
+    public boolean isDestinationStalled(Frame partialFrame) {
+        return channel != null && channel.isDestinationStalled(partialFrame);
     }
 
     @Override
-    public void malformed(StompException fault) {
+    public void onMalformedFrame(StompException error) {
         decoder.close();
-        StompChannel open = channel;
-        if (open == null) {
-            close(fault);
+        StompChannel currentChannel = channel;
+        if (currentChannel == null) {
+            close(error);
         } else {
-            open.afterFrames(() -> open.fail(fault));
+            currentChannel.afterFrames(() -> currentChannel.fail(error));
         }
     }
 
-    private void logIn(Frame connect) {
+    private void logIn(Frame connectFrame) {
         state = State.LOGGING_IN;
         endpoints = new Endpoints(
                 endpoints.remote(),
                 endpoints.local(),
                 endpoints.tls(),
-                Transport.names(transport.name(), greeting.version()));
+                Transport.names(transport.name(), connectParameters.version()));
         login = new StompLogin(server, endpoints, executor, this);
-        login.start(connect, transport, config.defaultVhost(), () -> giveUp("failed to log in"));
+        login.start(connectFrame, transport, config.defaultVhost(), () -> abort("failed to log in"));
     }
 
     @Override
@@ -223,75 +226,85 @@ final class StompConnection
     }
 
     @Override
-    public void entered(Login who, VirtualHost vhost) {
+    public void onLoggedIn(Login userLogin, VirtualHost vhost) {
         timeout.cancel();
         state = State.RUNNING;
-        ClientLogin entrance = login().entrance();
-        ConnectionContext open = entrance.context(who, vhost, buffer, reading);
-        context = open;
-        StompChannel only = new StompChannel(open, server.connections(), config, greeting, out, this);
-        channel = only;
-        LOG.info("{} connection {} opened: user '{}', vhost '{}'", transport.name(), name(), who.user(), vhost.name());
-        entrance.opened(this, open);
-        only.open(() -> connected(only.id()));
-        early.forEach(only::offer);
-        early.clear();
+        ClientLogin clientLogin = requireLogin().clientLogin();
+        ConnectionContext connectionContext = clientLogin.createContext(userLogin, vhost, buffer, readingGate);
+        context = connectionContext;
+        StompChannel newChannel =
+                new StompChannel(connectionContext, server.connections(), config, connectParameters, out, this);
+        channel = newChannel;
+        LOG.info(
+                "{} connection {} opened: user '{}', vhost '{}'",
+                transport.name(),
+                name(),
+                userLogin.user(),
+                vhost.name());
+        clientLogin.onOpened(this, connectionContext);
+        newChannel.open(() -> completeConnect(newChannel.id()));
+        preLoginFrames.forEach(newChannel::offer);
+        preLoginFrames.clear();
         if (state == State.RUNNING && isDisconnected) {
-            drain(only);
+            drain(newChannel);
         } else if (isWaitingForLogin) {
-            reading.backlog(false);
-            reading.readAgain();
+            readingGate.onBacklogChanged(false);
+            readingGate.replay();
         }
     }
 
-    private void connected(String session) {
-        if (isConnectedDue) {
+    private void completeConnect(String sessionId) {
+        if (shouldSendConnected) {
             out.send(new FrameHeaderEncoder("CONNECTED")
                     .add("server", config.server())
-                    .add("session", session)
-                    .add("heart-beat", greeting.sendMillis() + "," + greeting.receiveMillis())
-                    .add("version", greeting.version()));
+                    .add("session", sessionId)
+                    .add("heart-beat", connectParameters.sendMillis() + "," + connectParameters.receiveMillis())
+                    .add("version", connectParameters.version()));
         }
-        beat(greeting.sendMillis(), out::heartbeat, () -> false);
-        beat(greeting.receiveMillis(), () -> {}, reading::isReading);
+        startHeartbeat(connectParameters.sendMillis(), out::sendHeartbeat, () -> false);
+        startHeartbeat(connectParameters.receiveMillis(), () -> {}, readingGate::isReading);
     }
 
     /** Each direction has its own interval. */
-    private void beat(long millis, Runnable send, BooleanSupplier isSilenceCounted) {
-        if (millis > 0 && state == State.RUNNING && !isDisconnected) {
+    private void startHeartbeat(long intervalMillis, Runnable send, BooleanSupplier shouldDetectSilence) {
+        if (intervalMillis > 0 && state == State.RUNNING && !isDisconnected) {
             HeartbeatTimer timer = new HeartbeatTimer(
                     executor,
                     send,
-                    () -> new HeartbeatTimer.Traffic(out.sentFrames(), receivedBytes, isSilenceCounted.getAsBoolean()),
-                    () -> close(
-                            StompException.fatal("Missed heartbeats", "Nothing came for twice " + millis + " ms.")));
+                    () -> new HeartbeatTimer.Traffic(
+                            out.sentFrames(), receivedBytes, shouldDetectSilence.getAsBoolean()),
+                    () -> close(StompException.fatal(
+                            "Missed heartbeats", "Nothing came for twice " + intervalMillis + " ms.")));
             heartbeats.add(timer);
-            timer.start(TimeUnit.MILLISECONDS.toNanos(millis) / 2);
+            timer.start(TimeUnit.MILLISECONDS.toNanos(intervalMillis) / 2);
         }
     }
 
     /** Deletes the exclusive queues before the RECEIPT, because the client may declare them again at once. */
     @Override
-    public void leave(@Nullable String receipt) {
+    public void onDisconnectFrame(@Nullable String receipt) {
         LOG.info("{} connection {} closed by its client", transport.name(), name());
         state = State.LEAVING;
-        endChannel();
-        Runnable goodbye = () -> {
+        closeChannel();
+        Runnable sendReceiptAndClose = () -> {
             if (receipt != null) {
-                out.receipt(receipt);
+                out.sendReceipt(receipt);
             }
             close();
         };
-        restartTimer(goodbye, CLOSING_NANOS_MAX);
-        ConnectionContext open = Objects.requireNonNull(context, "leaving without having entered");
-        open.vhost().closeOwner(open.owner()).thenRun(() -> executor.run(goodbye));
+        restartTimer(sendReceiptAndClose, CLOSE_TIMEOUT_NANOS);
+        ConnectionContext connectionContext = Objects.requireNonNull(context, "leaving without having entered");
+        connectionContext
+                .vhost()
+                .deleteExclusiveQueues(connectionContext.owner())
+                .thenRun(() -> executor.run(sendReceiptAndClose));
     }
 
     @Override
-    public void close(StompException fault) {
+    public void close(StompException error) {
         if (state != State.CLOSING) {
-            LOG.warn("{} connection {} is closed. {}", transport.name(), name(), fault.forLog());
-            out.error(fault);
+            LOG.warn("{} connection {} is closed. {}", transport.name(), name(), error.forLog());
+            out.sendError(error);
             close();
         }
     }
@@ -301,71 +314,71 @@ final class StompConnection
             return;
         }
         state = State.CLOSING;
-        endChannel();
-        out.end();
-        reading.closing();
-        restartTimer(socket::close, CLOSING_NANOS_MAX);
+        closeChannel();
+        out.close();
+        readingGate.onClosing();
+        restartTimer(socket::close, CLOSE_TIMEOUT_NANOS);
         if (isDisconnected) {
             finish();
         }
     }
 
-    private void endChannel() {
+    private void closeChannel() {
         decoder.close();
         heartbeats.forEach(HeartbeatTimer::stop);
         if (login != null) {
-            login.leave();
+            login.close();
         }
         if (channel != null) {
-            channel.end();
+            channel.close();
         }
     }
 
-    private void restartTimer(Runnable task, long nanos) {
+    private void restartTimer(Runnable task, long delayNanos) {
         timeout.cancel();
-        timeout = executor.schedule(task, nanos);
+        timeout = executor.schedule(task, delayNanos);
     }
 
-    private void giveUp(String why) {
-        LOG.warn("{} connection {} {}; closed", transport.name(), name(), why);
+    private void abort(String reason) {
+        LOG.warn("{} connection {} {}; closed", transport.name(), name(), reason);
         close();
         socket.close();
     }
 
     @Override
-    public long drainNanos(boolean hasBufferedBytes) {
-        return reading.hasPausedInput(hasBufferedBytes) ? DRAINING_NANOS_MAX : 0;
+    public long drainTimeoutNanos(boolean hasBufferedBytes) {
+        return readingGate.hasPausedInput(hasBufferedBytes) ? DRAIN_TIMEOUT_NANOS : 0;
     }
 
     @Override
-    public ReadingGate reading() {
-        return reading;
+    public ReadingGate readingGate() {
+        return readingGate;
     }
 
     @Override
-    public void disconnected() {
+    public void onDisconnected() {
         isDisconnected = true;
         out.discard();
         decoder.close();
         heartbeats.forEach(HeartbeatTimer::stop);
         if (state == State.CLOSING) {
             finish();
-        } else if (reading.isBlocked()) {
-            giveUp("was closed by its client while a resource alarm blocked it, so its last SENDs are dropped");
+        } else if (readingGate.isBlocked()) {
+            abort("was closed by its client while a resource alarm blocked it, so its last SENDs are dropped");
         } else if (channel != null && state == State.RUNNING) {
             drain(channel);
-        } else if (early.isEmpty()) {
+        } else if (preLoginFrames.isEmpty()) {
             close();
         }
     }
 
-    private void drain(StompChannel open) {
+    private void drain(StompChannel openChannel) {
         timeout.cancel();
         timeout = new DrainTimeout(
-                reading,
-                () -> giveUp("was closed by its client, and its last frames did not complete"),
-                DRAINING_NANOS_MAX);
-        open.afterFrames(() -> {
+                readingGate,
+                () -> abort("was closed by its client, and its last frames did not complete"),
+                DRAIN_TIMEOUT_NANOS);
+        openChannel.afterFrames(() -> {
             LOG.info("{} connection {} closed by its client without DISCONNECT", transport.name(), name());
             close();
         });
@@ -375,29 +388,29 @@ final class StompConnection
         timeout.cancel();
         window.close();
         if (context != null) {
-            login().entrance().closed(this, context);
+            requireLogin().clientLogin().onClosed(this, context);
         }
-        gone.complete(null);
+        closeFuture.complete(null);
     }
 
-    private StompLogin login() {
+    private StompLogin requireLogin() {
         return Objects.requireNonNull(login, "no login has begun");
     }
 
     @Override
-    public void writable() {
-        if (!isDisconnected && buffer.takeMore() && channel != null && state == State.RUNNING) {
-            channel.writable();
+    public void onWritable() {
+        if (!isDisconnected && buffer.onSocketWritable() && channel != null && state == State.RUNNING) {
+            channel.onWritable();
         }
     }
 
     @Override
-    public void broken() {
+    public void closeWithInternalError() {
         close(StompException.ofCode("INTERNAL_ERROR", "internal error, see the log of the node"));
     }
 
     @Override
-    public void force(String reason) {
+    public void forceClose(String reason) {
         close(StompException.ofCode("CONNECTION_FORCED", reason));
     }
 
@@ -414,13 +427,13 @@ final class StompConnection
     }
 
     @Override
-    public boolean isGone() {
-        return gone.isDone();
+    public boolean isConnectionClosed() {
+        return closeFuture.isDone();
     }
 
     @Override
-    public CompletionStage<Void> gone() {
-        return gone;
+    public CompletionStage<Void> closeFuture() {
+        return closeFuture;
     }
 
     @Override
@@ -446,19 +459,20 @@ final class StompConnection
     @Override
     public ConnectionStatistics statistics() {
         boolean isRunning = state == State.RUNNING && !isDisconnected;
-        String shown = isRunning ? reading.shown(server.connections().alarm() != null) : "closing";
+        String stateName =
+                isRunning ? readingGate.listingState(server.connections().alarmReason() != null) : "closing";
         return ConnectionStatistics.of(
                 endpoints,
                 context,
-                login().agreed(bodyBytesMax, greeting),
+                requireLogin().negotiatedParameters(maxBodyBytes, connectParameters),
                 new ConnectionStatistics.ConnectionCounters(
                         connectedAtMillis,
-                        shown,
+                        stateName,
                         state == State.RUNNING ? 1 : 0,
                         receivedBytes,
-                        decoder.frames(),
+                        decoder.frameCount(),
                         out.sentFrames(),
-                        ConnectionStatistics.PublishMemoryUsage.of(reading, bodies)),
+                        ConnectionStatistics.PublishMemoryUsage.of(readingGate, bodies)),
                 buffer);
     }
 

@@ -23,7 +23,7 @@ final class StompException extends RuntimeException {
     }
 
     /** One frame is ignored, and the connection stays open, as in RabbitMQ. */
-    static StompException ofFrame(String title, String detail) {
+    static StompException nonFatal(String title, String detail) {
         return new StompException(title, detail, false, Map.of());
     }
 
@@ -38,21 +38,21 @@ final class StompException extends RuntimeException {
     }
 
     static StompException of(Throwable thrown) {
-        if (thrown instanceof StompException own) {
-            return own;
+        if (thrown instanceof StompException stompException) {
+            return stompException;
         }
-        BrokerException refusal = ClientErrorMapper.of(thrown);
+        BrokerException refusal = ClientErrorMapper.toClientError(thrown);
         return ofCode(refusal.kind().name(), String.valueOf(refusal.getMessage()));
     }
 
     /** @param value null adds nothing */
-    StompException with(String header, @Nullable String value) {
+    StompException withHeader(String header, @Nullable String value) {
         if (value == null) {
             return this;
         }
-        Map<String, String> more = new LinkedHashMap<>(headers);
-        more.put(header, value);
-        return new StompException(title, detail(), isFatal, more);
+        Map<String, String> extendedHeaders = new LinkedHashMap<>(headers);
+        extendedHeaders.put(header, value);
+        return new StompException(title, detail(), isFatal, extendedHeaders);
     }
 
     /** The header {@code message}. */
@@ -74,6 +74,6 @@ final class StompException extends RuntimeException {
 
     /** On one line, whatever the client has sent. */
     String forLog() {
-        return ClientLogin.shown(title + ": " + detail());
+        return ClientLogin.sanitizeForLog(title + ": " + detail());
     }
 }

@@ -21,8 +21,8 @@ final class StompLogin implements ClientLogin.LoginCallback {
     private static final Map<String, @Nullable Object> CLIENT_PROPERTIES = Map.of("product", "STOMP client");
 
     private final Host host;
-    private final ClientLogin entrance;
-    private final LoginDelay held;
+    private final ClientLogin clientLogin;
+    private final LoginDelay loginDelay;
     private String mechanism = "PLAIN";
 
     /** The connection as its login sees it. */
@@ -30,79 +30,83 @@ final class StompLogin implements ClientLogin.LoginCallback {
 
         boolean isLoggingIn();
 
-        void entered(Login login, VirtualHost vhost);
+        void onLoggedIn(Login login, VirtualHost vhost);
 
         /** Sends the ERROR, and closes the connection. */
-        void close(StompException fault);
+        void close(StompException error);
     }
 
     StompLogin(ClientServer server, Endpoints endpoints, SerialExecutor executor, Host host) {
         this.host = host;
-        entrance = new ClientLogin(server, endpoints, executor, this);
-        held = new LoginDelay(
+        clientLogin = new ClientLogin(server, endpoints, executor, this);
+        loginDelay = new LoginDelay(
                 server.services().authenticator(), endpoints.remote().getAddress(), executor, server.clock());
     }
 
-    /** @param noRoom closes the socket when too many refusals are being delayed */
-    void start(Frame connect, Transport transport, String defaultVhost, Runnable noRoom) {
-        Map<String, String> given = transport.ignoresLogin() ? Map.of() : connect.headers();
-        StompConfig.Passcode usual = transport.defaultLogin();
-        boolean isByCertificate =
-                !given.containsKey("login") && !transport.certificateUser().isEmpty();
-        String user = isByCertificate
+    /** @param onOverload closes the socket when too many refusals are being delayed */
+    void start(Frame connectFrame, Transport transport, String defaultVhost, Runnable onOverload) {
+        Map<String, String> credentialHeaders = transport.ignoresLogin() ? Map.of() : connectFrame.headers();
+        StompConfig.Passcode defaultLogin = transport.defaultLogin();
+        boolean isCertificateLogin = !credentialHeaders.containsKey("login")
+                && !transport.certificateUser().isEmpty();
+        String user = isCertificateLogin
                 ? transport.certificateUser()
-                : given.getOrDefault("login", usual == null ? null : usual.login());
-        String passcode =
-                isByCertificate ? null : given.getOrDefault("passcode", usual == null ? null : usual.passcode());
-        String vhost = connect.headers().getOrDefault("host", defaultVhost);
-        if (user == null || (passcode == null && !isByCertificate)) {
-            entrance.failedWithoutUser();
+                : credentialHeaders.getOrDefault("login", defaultLogin == null ? null : defaultLogin.login());
+        String passcode = isCertificateLogin
+                ? null
+                : credentialHeaders.getOrDefault("passcode", defaultLogin == null ? null : defaultLogin.passcode());
+        String vhost = connectFrame.headers().getOrDefault("host", defaultVhost);
+        if (user == null || (passcode == null && !isCertificateLogin)) {
+            clientLogin.recordFailureWithoutUser();
             host.close(StompException.fatal(BAD_CONNECT, "Missing login or passcode header(s)"));
             return;
         }
-        mechanism = isByCertificate ? "EXTERNAL" : mechanism;
-        entrance.logIn(mechanism, user, passcode == null ? null : passcode.getBytes(StandardCharsets.UTF_8), login -> {
-            if (login == null) {
-                StompException refusal =
-                        StompException.fatal(BAD_CONNECT, "Access refused for user '" + ClientLogin.shown(user) + "'");
-                held.holdLogin(user, 0, () -> host.close(refusal), noRoom);
-            } else {
-                String name = ShortString.fits(vhost) ? vhost : "";
-                entrance.enter(login, name, CLIENT_PROPERTIES, entered -> host.entered(login, entered));
-            }
-        });
+        mechanism = isCertificateLogin ? "EXTERNAL" : mechanism;
+        clientLogin.logIn(
+                mechanism, user, passcode == null ? null : passcode.getBytes(StandardCharsets.UTF_8), login -> {
+                    if (login == null) {
+                        StompException refusal = StompException.fatal(
+                                BAD_CONNECT, "Access refused for user '" + ClientLogin.sanitizeForLog(user) + "'");
+                        loginDelay.delayLoginFailure(user, 0, () -> host.close(refusal), onOverload);
+                    } else {
+                        String name = ShortString.fits(vhost) ? vhost : "";
+                        clientLogin.openVhost(
+                                login, name, CLIENT_PROPERTIES, virtualHost -> host.onLoggedIn(login, virtualHost));
+                    }
+                });
     }
 
     @Override
-    public boolean isEntering() {
+    public boolean isAwaitingAdmission() {
         return host.isLoggingIn();
     }
 
     @Override
     public void refuse(ClientLogin.RejectionReason kind, String reason) {
         // Many clients send the name of the server, as the specification suggests.
-        String advice = reason.endsWith(" not found") ? ". The header 'host' names the virtual host" : "";
-        host.close(StompException.fatal(BAD_CONNECT, reason + advice));
+        String hint = reason.endsWith(" not found") ? ". The header 'host' names the virtual host" : "";
+        host.close(StompException.fatal(BAD_CONNECT, reason + hint));
     }
 
     @Override
-    public void failed(Throwable thrown) {
+    public void onLoginError(Throwable thrown) {
         host.close(StompException.of(thrown));
     }
 
-    ClientLogin entrance() {
-        return entrance;
+    ClientLogin clientLogin() {
+        return clientLogin;
     }
 
     /** The connection ends, and no longer counts for limits. Any number of times. */
-    void leave() {
-        held.forget();
-        entrance.leave();
+    void close() {
+        loginDelay.cancel();
+        clientLogin.release();
     }
 
-    ConnectionStatistics.NegotiatedParameters agreed(int frameBytesMax, ConnectParameters greeting) {
-        long heartbeatMillis = Math.max(greeting.sendMillis(), greeting.receiveMillis());
+    ConnectionStatistics.NegotiatedParameters negotiatedParameters(
+            int maxFrameBytes, ConnectParameters connectParameters) {
+        long heartbeatMillis = Math.max(connectParameters.sendMillis(), connectParameters.receiveMillis());
         return new ConnectionStatistics.NegotiatedParameters(
-                mechanism, CLIENT_PROPERTIES, 1, frameBytesMax, (int) TimeUnit.MILLISECONDS.toSeconds(heartbeatMillis));
+                mechanism, CLIENT_PROPERTIES, 1, maxFrameBytes, (int) TimeUnit.MILLISECONDS.toSeconds(heartbeatMillis));
     }
 }

@@ -22,7 +22,7 @@ public record StompProtocol(
         List<InetSocketAddress> addresses,
         @Nullable TlsConfig tls,
         @Nullable Networks proxies,
-        int bodyBytesMax,
+        int maxBodyBytes,
         boolean isImplicitConnect,
         boolean isCertificateLogin)
         implements ClientProtocol {
@@ -45,7 +45,7 @@ public record StompProtocol(
         Transport transport = new Transport(
                 NAME,
                 Framing.NONE,
-                bodyBytesMax,
+                maxBodyBytes,
                 "stomp.max_frame_size",
                 isImplicitConnect,
                 isCertificateLogin ? endpoints.certificateUser(tls) : "",

@@ -28,28 +28,33 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
         CLIENT_INDIVIDUAL;
 
         static AckMode of(Frame frame) {
-            String word = frame.headers().getOrDefault("ack", "auto");
-            return switch (word) {
+            String value = frame.headers().getOrDefault("ack", "auto");
+            return switch (value) {
                 case "auto" -> AUTO;
                 case "client" -> CLIENT;
                 case "client-individual" -> CLIENT_INDIVIDUAL;
                 default ->
-                    throw StompException.ofFrame(
+                    throw StompException.nonFatal(
                             "Invalid header",
-                            "'ack' must be auto, client or client-individual, but is '" + word + "'.");
+                            "'ack' must be auto, client or client-individual, but is '" + value + "'.");
             };
         }
     }
 
     /** @param id null for a subscription of STOMP 1.0 that has none */
     StompSubscription(
-            Session session, FrameOutput out, String tag, @Nullable String id, Destination destination, AckMode mode) {
+            Session session,
+            FrameOutput out,
+            String consumerTag,
+            @Nullable String id,
+            Destination destination,
+            AckMode mode) {
         this.out = out;
         this.id = id;
         this.destination = destination;
         this.mode = mode;
-        idPrefix = tag + SEPARATOR + session.id() + SEPARATOR;
-        hasAckHeader = mode != AckMode.AUTO && session.version().equals(ConnectParameters.NEWEST);
+        idPrefix = consumerTag + SEPARATOR + session.id() + SEPARATOR;
+        hasAckHeader = mode != AckMode.AUTO && session.version().equals(ConnectParameters.NEWEST_VERSION);
     }
 
     @Nullable
@@ -72,23 +77,23 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
             unsettled.add(tag);
         }
         String messageId = idPrefix + tag;
-        FrameHeaderEncoder head = new FrameHeaderEncoder("MESSAGE")
+        FrameHeaderEncoder headers = new FrameHeaderEncoder("MESSAGE")
                 .add(MessageHeaders.SUBSCRIPTION, id)
                 .add(Frame.DESTINATION, Destination.format(message.exchange(), message.routingKey()))
                 .add(MessageHeaders.MESSAGE_ID, messageId)
                 .add(MessageHeaders.REDELIVERED, String.valueOf(isRedelivered))
                 .add(MessageHeaders.ACK, hasAckHeader ? messageId : null);
-        MessageHeaders.addTo(head, message);
-        out.send(head, message.body());
+        MessageHeaders.addTo(headers, message);
+        out.send(headers, message.body());
     }
 
     /** Settles a delivery and, in the mode {@code client}, the earlier ones of this subscription, but of no other. */
-    void settle(long tag, LongConsumer settle) {
+    void settle(long tag, LongConsumer settleOne) {
         if (unsettled.contains(tag)) {
             for (long each = unsettled.remove(); each != tag; each = unsettled.remove()) {
-                settle.accept(each);
+                settleOne.accept(each);
             }
         }
-        settle.accept(tag);
+        settleOne.accept(tag);
     }
 }

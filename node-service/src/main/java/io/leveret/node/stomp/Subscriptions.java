@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Subscriptions {
 
-    private static final String BY_ID = "T_";
-    private static final String BY_DESTINATION = "Q_";
-    private static final int PREFETCH_MAX = 65_535;
+    private static final String ID_TAG_PREFIX = "T_";
+    private static final String DESTINATION_TAG_PREFIX = "Q_";
+    private static final int MAX_PREFETCH = 65_535;
 
     private final Session session;
     private final ConnectionContext context;
@@ -30,17 +30,17 @@ final class Subscriptions {
     private final FrameOutput out;
     private final ChannelConsumers consumers;
     private final ChannelQueues queues;
-    private final SharedQueues shared;
+    private final SharedQueues sharedQueues;
     private final Transactions transactions;
     private final Map<String, ActiveSubscription> byTag = new HashMap<>();
 
     /** The ended subscriptions in the mode {@code client}, by the numbers of their unsettled deliveries. */
-    private final Map<Long, StompSubscription> ended = new HashMap<>();
+    private final Map<Long, StompSubscription> cancelledByDeliveryTag = new HashMap<>();
 
     /** A queue with a generated name that has had no consumer yet, so that nothing else would ever delete it. */
-    private @Nullable String unclaimed;
+    private @Nullable String unconsumedQueue;
 
-    private boolean isEnded;
+    private boolean isClosed;
 
     private record ActiveSubscription(StompSubscription subscription, String queue) {}
 
@@ -49,16 +49,16 @@ final class Subscriptions {
             ConnectionContext context,
             StompConfig config,
             FrameOutput out,
-            OpenChannel parts,
-            SharedQueues shared,
+            OpenChannel channel,
+            SharedQueues sharedQueues,
             Transactions transactions) {
         this.session = session;
         this.context = context;
         this.config = config;
         this.out = out;
-        this.consumers = parts.consumers();
-        this.queues = parts.queues();
-        this.shared = shared;
+        this.consumers = channel.consumers();
+        this.queues = channel.queues();
+        this.sharedQueues = sharedQueues;
         this.transactions = transactions;
     }
 
@@ -69,71 +69,79 @@ final class Subscriptions {
 
     void subscribe(Frame frame) {
         checkDurableHasId(frame);
-        Destination from = Destination.of(frame, config.topicExchange());
-        String tag = tag(frame);
+        Destination source = Destination.of(frame, config.topicExchange());
+        String tag = consumerTag(frame);
         if (byTag.containsKey(tag)) {
             throw StompException.fatal(
                     "Duplicated subscription identifier", "A subscription identified by '" + tag + "' already exists.");
         }
         StompSubscription.AckMode mode = StompSubscription.AckMode.of(frame);
-        Map<String, @Nullable Object> arguments = arguments(frame);
-        Long prefetch = frame.number("prefetch-count", 0, PREFETCH_MAX);
-        StompSubscription subscription = new StompSubscription(session, out, tag, frame.header("id"), from, mode);
-        BiConsumer<String, Runnable> consume = (queue, then) -> {
+        Map<String, @Nullable Object> arguments = consumerArguments(frame);
+        Long prefetch = frame.longHeader("prefetch-count", 0, MAX_PREFETCH);
+        StompSubscription subscription = new StompSubscription(session, out, tag, frame.header("id"), source, mode);
+        BiConsumer<String, Runnable> consume = (queue, continuation) -> {
             if (prefetch != null) {
-                consumers.limitEach(prefetch.intValue()); // as in RabbitMQ, it holds for later subscriptions, too
+                consumers.setConsumerPrefetch(
+                        prefetch.intValue()); // as in RabbitMQ, it holds for later subscriptions, too
             }
             boolean isNoAck = mode == StompSubscription.AckMode.AUTO;
-            consume(subscription, new ChannelConsumers.ConsumeRequest(queue, tag, isNoAck, false, arguments), then);
+            consume(
+                    subscription,
+                    new ChannelConsumers.ConsumeRequest(queue, tag, isNoAck, false, arguments),
+                    continuation);
         };
-        if (from.isBound()) {
-            subscribeToOwnQueue(from, frame, consume);
+        if (source.needsDedicatedQueue()) {
+            subscribeToDedicatedQueue(source, frame, consume);
         } else {
-            shared.ensure(from, frame, () -> consume.accept(from.key(), () -> session.done(frame)));
+            sharedQueues.ensureDeclared(
+                    source, frame, () -> consume.accept(source.key(), () -> session.completeFrame(frame)));
         }
     }
 
-    private void subscribeToOwnQueue(Destination from, Frame frame, BiConsumer<String, Runnable> consume) {
-        String fixed = QueueHeaders.fixedName(from, frame);
-        String name = fixed == null ? context.vhost().generateName(QueueHeaders.NAME_PREFIX) : fixed;
-        QueueDeclaration declaration = QueueHeaders.declaration(name, from.kind(), frame);
-        Consumer<Runnable> bind = then -> queues.bind(name, from.exchange(), from.key(), Map.of(), then);
-        Runnable done = () -> session.done(frame);
-        session.whenChecked(() -> {
+    private void subscribeToDedicatedQueue(Destination source, Frame frame, BiConsumer<String, Runnable> consume) {
+        String fixedName = QueueHeaders.fixedName(source, frame);
+        String name = fixedName == null ? context.vhost().generateName(QueueHeaders.NAME_PREFIX) : fixedName;
+        QueueDeclaration declaration = QueueHeaders.declaration(name, source.kind(), frame);
+        Consumer<Runnable> bind =
+                continuation -> queues.bind(name, source.exchange(), source.key(), Map.of(), continuation);
+        Runnable onDone = () -> session.completeFrame(frame);
+        session.runAuthorized(() -> {
             // A subscription that is refused must not leave a queue behind.
-            context.rights().bind(context.queue(name), context.exchange(from.exchange()), from.key());
-            context.rights().readQueue(context.queue(name));
+            context.permissionChecker()
+                    .checkBind(context.queueName(name), context.exchangeName(source.exchange()), source.key());
+            context.permissionChecker().checkReadQueue(context.queueName(name));
             queues.declare(declaration, declared -> {
-                unclaimed = fixed == null ? name : null;
-                if (isEnded) {
-                    end();
+                unconsumedQueue = fixedName == null ? name : null;
+                if (isClosed) {
+                    close();
                 } else if (declaration.isAutoDelete()) {
                     // If this node died before the consumer, a bound queue would fill up for ever.
-                    consume.accept(name, () -> bind.accept(done));
+                    consume.accept(name, () -> bind.accept(onDone));
                 } else {
                     // The RECEIPT comes before the backlog.
-                    bind.accept(() -> consume.accept(name, done));
+                    bind.accept(() -> consume.accept(name, onDone));
                 }
             });
         });
     }
 
-    private void consume(StompSubscription subscription, ChannelConsumers.ConsumeRequest request, Runnable then) {
-        session.whenChecked(() -> {
+    private void consume(
+            StompSubscription subscription, ChannelConsumers.ConsumeRequest request, Runnable continuation) {
+        session.runAuthorized(() -> {
             byTag.put(request.tag(), new ActiveSubscription(subscription, request.queue()));
             consumers.consume(request, tag -> {
-                unclaimed = null;
-                then.run();
+                unconsumedQueue = null;
+                continuation.run();
             });
         });
     }
 
     /** The consumer refuses those of streams, so that no client relies on them. */
-    private static Map<String, @Nullable Object> arguments(Frame frame) {
+    private static Map<String, @Nullable Object> consumerArguments(Frame frame) {
         Map<String, @Nullable Object> arguments = new HashMap<>();
         frame.headers().forEach((name, value) -> {
             if (name.equals("x-priority")) {
-                arguments.put(name, frame.number(name, Integer.MIN_VALUE, Integer.MAX_VALUE));
+                arguments.put(name, frame.longHeader(name, Integer.MIN_VALUE, Integer.MAX_VALUE));
             } else if (name.equals("x-stream-offset") || name.equals("x-stream-filter")) {
                 arguments.put(name, value);
             }
@@ -142,11 +150,11 @@ final class Subscriptions {
     }
 
     /** Finds or makes the queue behind {@code reply-to:/temp-queue/T}, and subscribes to it under that id. */
-    void replyQueue(String id, Consumer<String> then) {
-        String tag = Frame.checkShort("'reply-to'", BY_ID + id);
-        ActiveSubscription known = byTag.get(tag);
-        if (known != null) {
-            then.accept(known.queue());
+    void ensureReplyQueue(String id, Consumer<String> continuation) {
+        String tag = Frame.requireShortString("'reply-to'", ID_TAG_PREFIX + id);
+        ActiveSubscription existing = byTag.get(tag);
+        if (existing != null) {
+            continuation.accept(existing.queue());
             return;
         }
         String name = context.vhost().generateName("amq.gen");
@@ -156,102 +164,104 @@ final class Subscriptions {
                 declared -> consume(
                         new StompSubscription(session, out, tag, id, queue, StompSubscription.AckMode.AUTO),
                         new ChannelConsumers.ConsumeRequest(name, tag, true, false, Map.of()),
-                        () -> then.accept(name)));
+                        () -> continuation.accept(name)));
     }
 
     void unsubscribe(Frame frame) {
         checkDurableHasId(frame);
-        String tag = tag(frame);
+        String tag = consumerTag(frame);
         ActiveSubscription active = byTag.get(tag);
         if (active == null) {
-            String by = tag.startsWith(BY_ID) ? "id" : Frame.DESTINATION;
-            throw StompException.ofFrame(
+            String headerName = tag.startsWith(ID_TAG_PREFIX) ? "id" : Frame.DESTINATION;
+            throw StompException.nonFatal(
                     "No subscription found",
-                    "UNSUBSCRIBE must refer to an existing subscription.\nSubscription to \"" + by + "='"
-                            + frame.header(by) + "'\" not found.");
+                    "UNSUBSCRIBE must refer to an existing subscription.\nSubscription to \"" + headerName + "='"
+                            + frame.header(headerName) + "'\" not found.");
         }
         StompSubscription subscription = active.subscription();
-        boolean isDeleted =
+        boolean shouldDeleteQueue =
                 subscription.destination().kind() == Destination.Kind.TOPIC && QueueHeaders.isDurable(frame);
         consumers.cancel(tag, () -> {
             byTag.remove(tag);
-            subscription.unsettled().forEach(each -> ended.put(each, subscription));
-            if (isDeleted) {
-                queues.delete(active.queue(), false, false, count -> session.done(frame));
+            subscription.unsettled().forEach(each -> cancelledByDeliveryTag.put(each, subscription));
+            if (shouldDeleteQueue) {
+                queues.delete(active.queue(), false, false, count -> session.completeFrame(frame));
             } else {
-                session.done(frame);
+                session.completeFrame(frame);
             }
         });
     }
 
     private static void checkDurableHasId(Frame frame) {
         if (QueueHeaders.isDurable(frame) && frame.header("id") == null) {
-            throw StompException.ofFrame("Missing Header", "Header 'id' is required for durable subscriptions");
+            throw StompException.nonFatal("Missing Header", "Header 'id' is required for durable subscriptions");
         }
     }
 
-    private static String tag(Frame frame) {
+    private static String consumerTag(Frame frame) {
         String id = frame.header("id");
         String destination = frame.header(Frame.DESTINATION);
         if (id != null && id.startsWith(Destination.TEMP_PREFIX)) {
-            throw StompException.ofFrame(
+            throw StompException.nonFatal(
                     "Invalid id", frame.command() + " 'id' may not start with " + Destination.TEMP_PREFIX);
         } else if (id == null && destination == null) {
-            throw StompException.ofFrame(
+            throw StompException.nonFatal(
                     "Missing destination or id", frame.command() + " must include a 'destination' or 'id' header");
         }
-        return Frame.checkShort(
-                "The consumer tag of this subscription", id == null ? BY_DESTINATION + destination : BY_ID + id);
+        return Frame.requireShortString(
+                "The consumer tag of this subscription",
+                id == null ? DESTINATION_TAG_PREFIX + destination : ID_TAG_PREFIX + id);
     }
 
     /** ACK and NACK. */
     void settle(Frame frame) {
-        String header = session.version().equals(ConnectParameters.NEWEST) ? "id" : MessageHeaders.MESSAGE_ID;
+        String header = session.version().equals(ConnectParameters.NEWEST_VERSION) ? "id" : MessageHeaders.MESSAGE_ID;
         String messageId = frame.header(header);
         if (messageId == null) {
-            throw StompException.ofFrame(
+            throw StompException.nonFatal(
                     "Missing header", '"' + frame.command() + "\" must include the \"" + header + "\" header");
         }
         // From the end, because the id of a subscription may have the separator, too.
-        int beforeNumber = messageId.lastIndexOf(StompSubscription.SEPARATOR);
-        int afterTag =
-                messageId.lastIndexOf(StompSubscription.SEPARATOR, beforeNumber - StompSubscription.SEPARATOR.length());
-        long number = afterTag < 0
+        int lastSeparator = messageId.lastIndexOf(StompSubscription.SEPARATOR);
+        int consumerTagEnd = messageId.lastIndexOf(
+                StompSubscription.SEPARATOR, lastSeparator - StompSubscription.SEPARATOR.length());
+        long deliveryTag = consumerTagEnd < 0
                 ? 0
-                : parseNumber(messageId.substring(beforeNumber + StompSubscription.SEPARATOR.length()));
-        if (number <= 0) {
-            throw StompException.ofFrame(
+                : parseNumber(messageId.substring(lastSeparator + StompSubscription.SEPARATOR.length()));
+        if (deliveryTag <= 0) {
+            throw StompException.nonFatal(
                     "Invalid header", '"' + frame.command() + "\" must include a valid \"" + header + "\" header");
         }
-        ActiveSubscription active = byTag.get(messageId.substring(0, afterTag));
+        ActiveSubscription active = byTag.get(messageId.substring(0, consumerTagEnd));
         // After a reconnect, the same number is another message.
-        if ((active == null && !consumers.isUnsettled(number))
-                || !messageId.startsWith(session.id(), afterTag + StompSubscription.SEPARATOR.length())) {
-            throw StompException.ofFrame(
+        if ((active == null && !consumers.isUnsettled(deliveryTag))
+                || !messageId.startsWith(session.id(), consumerTagEnd + StompSubscription.SEPARATOR.length())) {
+            throw StompException.nonFatal(
                     "Subscription not found", "Message with id \"" + messageId + "\" has no subscription");
         }
         Settlement settlement = frame.command().equals("ACK")
                 ? Settlement.ACK
-                : frame.flag("requeue", config.requeuesByDefault()) ? Settlement.REQUEUE : Settlement.REJECT;
-        if (transactions.isPart(frame)) {
-            transactions.holdSettlement(frame, () -> settle(active, number, settlement));
+                : frame.booleanHeader("requeue", config.requeuesByDefault()) ? Settlement.REQUEUE : Settlement.REJECT;
+        if (transactions.isTransactional(frame)) {
+            transactions.holdSettlement(frame, () -> settle(active, deliveryTag, settlement));
         } else {
-            settle(active, number, settlement);
+            settle(active, deliveryTag, settlement);
         }
-        session.done(frame);
+        session.completeFrame(frame);
     }
 
     /** As in AMQP, a delivery can still be settled after its subscription has ended. */
-    private void settle(@Nullable ActiveSubscription active, long number, Settlement settlement) {
-        LongConsumer one = each -> {
-            ended.remove(each);
+    private void settle(@Nullable ActiveSubscription active, long deliveryTag, Settlement settlement) {
+        LongConsumer settleOne = each -> {
+            cancelledByDeliveryTag.remove(each);
             consumers.settle(each, false, settlement);
         };
-        StompSubscription owner = ended.getOrDefault(number, active == null ? null : active.subscription());
+        StompSubscription owner =
+                cancelledByDeliveryTag.getOrDefault(deliveryTag, active == null ? null : active.subscription());
         if (owner == null) {
-            one.accept(number);
+            settleOne.accept(deliveryTag);
         } else {
-            owner.settle(number, one);
+            owner.settle(deliveryTag, settleOne);
         }
     }
 
@@ -264,11 +274,11 @@ final class Subscriptions {
     }
 
     /** The connection ends, perhaps in the middle of a SUBSCRIBE. */
-    void end() {
-        isEnded = true;
-        if (unclaimed != null) {
-            context.vhost().deleteQueue(unclaimed, false, false, context.owner());
-            unclaimed = null;
+    void close() {
+        isClosed = true;
+        if (unconsumedQueue != null) {
+            context.vhost().deleteQueue(unconsumedQueue, false, false, context.owner());
+            unconsumedQueue = null;
         }
     }
 }

@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
  * A commit settles deliveries only after its messages are confirmed, so that a client that forwards messages loses none.
  * Used on the connection's event loop.
  *
- * <p>Bound: {@link #OPEN_MAX}, and the memory for transactions in the {@link PublishWindow}.
+ * <p>Bound: {@link #MAX_OPEN_TRANSACTIONS}, and the memory for transactions in the {@link PublishWindow}.
  */
 final class Transactions {
 
-    static final int OPEN_MAX = 64;
+    static final int MAX_OPEN_TRANSACTIONS = 64;
 
     /** A commit has at most so many messages on their way. */
-    private static final int BATCH = PublishWindow.MESSAGES_MAX / 2;
+    private static final int COMMIT_BATCH_SIZE = PublishWindow.MAX_MESSAGES / 2;
 
     private final Session session;
     private final PublishWindow window;
-    private final Map<String, Transaction> open = new HashMap<>();
+    private final Map<String, Transaction> openTransactions = new HashMap<>();
 
     /** Also of the transaction that is being committed. */
     private long heldBytes;
@@ -41,26 +41,27 @@ final class Transactions {
     }
 
     void begin(Frame frame) {
-        String name = Frame.checkShort("'transaction'", name(frame));
-        if (open.containsKey(name)) {
+        String name = Frame.requireShortString("'transaction'", transactionName(frame));
+        if (openTransactions.containsKey(name)) {
             throw StompException.fatal("Bad transaction", "Transaction \"" + name + "\" has already begun");
-        } else if (open.size() >= OPEN_MAX) {
-            throw StompException.fatal("Bad transaction", "A connection may have " + OPEN_MAX + " open transactions");
+        } else if (openTransactions.size() >= MAX_OPEN_TRANSACTIONS) {
+            throw StompException.fatal(
+                    "Bad transaction", "A connection may have " + MAX_OPEN_TRANSACTIONS + " open transactions");
         }
-        open.put(name, new Transaction());
-        session.done(frame);
+        openTransactions.put(name, new Transaction());
+        session.completeFrame(frame);
     }
 
     boolean isOpen(@Nullable String name) {
-        return name != null && open.containsKey(name);
+        return name != null && openTransactions.containsKey(name);
     }
 
     /** Whether the frame must wait for a commit. Refuses one that names an unknown transaction. */
-    boolean isPart(Frame frame) {
+    boolean isTransactional(Frame frame) {
         if (frame.header(Frame.TRANSACTION) == null) {
             return false;
         }
-        of(frame);
+        requireTransaction(frame);
         return true;
     }
 
@@ -73,8 +74,8 @@ final class Transactions {
     }
 
     private Transaction hold(Frame frame) {
-        Transaction transaction = of(frame);
-        String refusal = window.hold(frame.memoryBytes());
+        Transaction transaction = requireTransaction(frame);
+        String refusal = window.reserveForTransaction(frame.memoryBytes());
         if (refusal != null) {
             throw ChannelTransaction.tooLarge(refusal);
         }
@@ -84,13 +85,13 @@ final class Transactions {
     }
 
     void commit(Frame frame) {
-        Transaction transaction = of(frame);
-        open.remove(name(frame));
-        Runnable pause = () -> session.afterConfirms(() -> {});
+        Transaction transaction = requireTransaction(frame);
+        openTransactions.remove(transactionName(frame));
+        Runnable awaitConfirms = () -> session.afterConfirms(() -> {});
         List<Runnable> steps = new ArrayList<>();
-        for (int from = 0; from < transaction.sends.size(); from += BATCH) {
-            steps.addAll(transaction.sends.subList(from, Math.min(transaction.sends.size(), from + BATCH)));
-            steps.add(pause);
+        for (int from = 0; from < transaction.sends.size(); from += COMMIT_BATCH_SIZE) {
+            steps.addAll(transaction.sends.subList(from, Math.min(transaction.sends.size(), from + COMMIT_BATCH_SIZE)));
+            steps.add(awaitConfirms);
         }
         steps.addAll(transaction.settlements);
         steps.add(() -> finish(transaction, frame));
@@ -98,38 +99,39 @@ final class Transactions {
     }
 
     void abort(Frame frame) {
-        Transaction transaction = of(frame);
-        open.remove(name(frame));
+        Transaction transaction = requireTransaction(frame);
+        openTransactions.remove(transactionName(frame));
         finish(transaction, frame);
     }
 
     private void finish(Transaction transaction, Frame frame) {
         heldBytes -= transaction.bytes;
-        window.release(transaction.bytes);
-        session.done(frame);
+        window.releaseForTransaction(transaction.bytes);
+        session.completeFrame(frame);
     }
 
-    private Transaction of(Frame frame) {
-        Transaction transaction = open.get(name(frame));
+    private Transaction requireTransaction(Frame frame) {
+        Transaction transaction = openTransactions.get(transactionName(frame));
         if (transaction == null) {
-            throw StompException.ofFrame("Bad transaction", "Invalid transaction identifier: \"" + name(frame) + '"');
+            throw StompException.nonFatal(
+                    "Bad transaction", "Invalid transaction identifier: \"" + transactionName(frame) + '"');
         }
         return transaction;
     }
 
-    private static String name(Frame frame) {
+    private static String transactionName(Frame frame) {
         String name = frame.header(Frame.TRANSACTION);
         if (name == null) {
-            throw StompException.ofFrame(
+            throw StompException.nonFatal(
                     "Missing transaction", '"' + frame.command() + "\" must include a 'transaction' header");
         }
         return name;
     }
 
     /** The connection ends, which aborts all. */
-    void end() {
-        open.clear();
-        window.release(heldBytes);
+    void abortAll() {
+        openTransactions.clear();
+        window.releaseForTransaction(heldBytes);
         heldBytes = 0;
     }
 }

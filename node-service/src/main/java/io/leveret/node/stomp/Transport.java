@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * How the frames of one connection arrive, and what that says about its user.
  *
  * @param name {@code STOMP} or {@code Web STOMP}
- * @param limitName the setting behind {@code bodyBytesMax}
+ * @param limitName the setting behind {@code maxBodyBytes}
  * @param isImplicitConnect any first frame logs in as a CONNECT without headers would
  * @param certificateUser logs in when CONNECT has no login; empty: nobody
  * @param ignoresLogin the login and the passcode of CONNECT do not count
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record Transport(
         String name,
         Framing framing,
-        int bodyBytesMax,
+        int maxBodyBytes,
         String limitName,
         boolean isImplicitConnect,
         String certificateUser,

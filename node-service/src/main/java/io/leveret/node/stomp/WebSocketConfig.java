@@ -9,7 +9,7 @@ import java.util.Set;
  * @param usesHttpAuth the user is the one of the request's Basic authentication, or else the default user
  */
 public record WebSocketConfig(
-        String path, Framing framing, int bodyBytesMax, Set<String> origins, boolean usesHttpAuth) {
+        String path, Framing framing, int maxBodyBytes, Set<String> origins, boolean usesHttpAuth) {
 
     static final String LIMIT_NAME = "web_stomp.ws_opts.max_frame_size";
 }

@@ -24,24 +24,24 @@ final class WebSocketDecoder extends ByteToMessageDecoder implements WebSocketFr
     private static final int PONG_OPCODE = 10;
     private static final int OPCODE_BITS = 0x0f;
     private static final int RESERVED_BITS = 0x70;
-    private static final int MASKED = 0x80;
+    private static final int MASK_BIT = 0x80;
 
     /** What is still to come of the current data frame. */
-    private long missing;
+    private long remainingBytes;
 
     /** Rotated so that its highest byte is for the next byte of the payload. */
     private int mask;
 
     private boolean isInMessage;
-    private boolean isOver;
+    private boolean isClosed;
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-        if (isOver) {
+        if (isClosed) {
             in.skipBytes(in.readableBytes());
-        } else if (missing > 0) {
-            int bytes = (int) Math.min(missing, in.readableBytes());
-            missing -= bytes;
+        } else if (remainingBytes > 0) {
+            int bytes = (int) Math.min(remainingBytes, in.readableBytes());
+            remainingBytes -= bytes;
             out.add(new BinaryWebSocketFrame(unmask(ctx, in, bytes)));
         } else if (in.readableBytes() >= Short.BYTES) {
             readHeader(ctx, in, out);
@@ -49,16 +49,18 @@ final class WebSocketDecoder extends ByteToMessageDecoder implements WebSocketFr
     }
 
     private void readHeader(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-        int first = in.getUnsignedByte(in.readerIndex());
-        int second = in.getUnsignedByte(in.readerIndex() + 1);
-        int opcode = first & OPCODE_BITS;
-        int size = second & ~MASKED;
-        boolean isLast = (first & Framing.LAST) != 0;
+        int firstByte = in.getUnsignedByte(in.readerIndex());
+        int secondByte = in.getUnsignedByte(in.readerIndex() + 1);
+        int opcode = firstByte & OPCODE_BITS;
+        int size = secondByte & ~MASK_BIT;
+        boolean isLast = (firstByte & Framing.FIN_BIT) != 0;
         boolean isData = opcode <= Framing.BINARY_OPCODE;
-        check((second & MASKED) != 0, "A client must mask its frames.");
-        check((first & RESERVED_BITS) == 0, "A reserved bit is set, but no extension was agreed.");
+        check((secondByte & MASK_BIT) != 0, "A client must mask its frames.");
+        check((firstByte & RESERVED_BITS) == 0, "A reserved bit is set, but no extension was agreed.");
         if (isData) {
-            check((opcode == Framing.CONTINUATION) == isInMessage, "The fragments of a message are out of order.");
+            check(
+                    (opcode == Framing.CONTINUATION_OPCODE) == isInMessage,
+                    "The fragments of a message are out of order.");
         } else {
             check(opcode >= Framing.CLOSE_OPCODE && opcode <= PONG_OPCODE, "The opcode is unknown.");
             check(isLast && size < Framing.LENGTH_16, "A control frame is fragmented, or has more than 125 bytes.");
@@ -72,34 +74,34 @@ final class WebSocketDecoder extends ByteToMessageDecoder implements WebSocketFr
         check(length >= 0, "The length is negative.");
         mask = in.readInt();
         if (isData) {
-            missing = length;
+            remainingBytes = length;
             isInMessage = !isLast;
         } else if (opcode == PING_OPCODE) {
             out.add(new PingWebSocketFrame(unmask(ctx, in, size)));
         } else if (opcode == PONG_OPCODE) {
             in.skipBytes(size);
         } else {
-            isOver = true;
+            isClosed = true;
             out.add(new CloseWebSocketFrame(true, 0, unmask(ctx, in, size)));
         }
     }
 
-    private void check(boolean isRight, String fault) {
-        if (!isRight) {
-            isOver = true;
-            throw new CorruptedWebSocketFrameException(WebSocketCloseStatus.PROTOCOL_ERROR, fault);
+    private void check(boolean condition, String errorMessage) {
+        if (!condition) {
+            isClosed = true;
+            throw new CorruptedWebSocketFrameException(WebSocketCloseStatus.PROTOCOL_ERROR, errorMessage);
         }
     }
 
     private ByteBuf unmask(ChannelHandlerContext ctx, ByteBuf in, int bytes) {
-        ByteBuf plain = ctx.alloc().buffer(bytes);
+        ByteBuf unmasked = ctx.alloc().buffer(bytes);
         for (int i = 0; i < bytes / Integer.BYTES; i++) {
-            plain.writeInt(in.readInt() ^ mask);
+            unmasked.writeInt(in.readInt() ^ mask);
         }
         for (int i = 0; i < bytes % Integer.BYTES; i++) {
             mask = Integer.rotateLeft(mask, Byte.SIZE);
-            plain.writeByte(in.readByte() ^ mask);
+            unmasked.writeByte(in.readByte() ^ mask);
         }
-        return plain;
+        return unmasked;
     }
 }

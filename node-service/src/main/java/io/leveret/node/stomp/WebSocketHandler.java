@@ -50,28 +50,28 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketHandler.class);
 
     /** Basic authentication with a token fits. */
-    private static final int HTTP_HEADER_BYTES_MAX = 64 << 10;
+    private static final int MAX_HTTP_HEADER_BYTES = 64 << 10;
 
     /** The highest first. */
     private static final List<String> SUBPROTOCOLS = List.of("v12.stomp", "v11.stomp", "v10.stomp");
 
-    private static final String BASIC = "Basic ";
-    private static final String VERSION = "13";
+    private static final String BASIC_PREFIX = "Basic ";
+    private static final String WEBSOCKET_VERSION = "13";
 
     private final WebSocketConfig config;
     private final Duration timeout;
     private @Nullable Future<?> timer;
     private StompConfig.@Nullable Passcode basicLogin;
     private @Nullable Client client;
-    private boolean isAnswered;
+    private boolean hasResponded;
 
     /** They are flushed together, so that a flood of pings costs one system call per read. */
-    private boolean hasPongs;
+    private boolean hasUnflushedPongs;
 
     /** The connection behind the WebSocket. */
     interface Client {
 
-        void malformed(StompException fault);
+        void onMalformedFrame(StompException error);
     }
 
     WebSocketHandler(WebSocketConfig config, Duration timeout) {
@@ -81,13 +81,13 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
 
     void addTo(ChannelPipeline pipeline) {
         pipeline.addLast(
-                new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(HTTP_HEADER_BYTES_MAX)),
+                new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(MAX_HTTP_HEADER_BYTES)),
                 new HttpObjectAggregator(0, true) {
                     // Netty would answer each such request and keep the socket, however little the client reads.
                     @Override
                     protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
-                        if (!isAnswered) {
-                            isAnswered = true;
+                        if (!hasResponded) {
+                            hasResponded = true;
                             refuse(ctx, HttpResponseStatus.BAD_REQUEST, "A request for a WebSocket must have no body.");
                         }
                     }
@@ -100,7 +100,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         return basicLogin;
     }
 
-    void serve(Client connection) {
+    void attach(Client connection) {
         client = connection;
     }
 
@@ -124,11 +124,11 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         try {
-            if (message instanceof FullHttpRequest request && !isAnswered) {
-                isAnswered = true;
+            if (message instanceof FullHttpRequest request && !hasResponded) {
+                hasResponded = true;
                 upgrade(ctx, request);
             } else if (message instanceof WebSocketFrame frame) {
-                take(ctx, frame);
+                handleFrame(ctx, frame);
             }
         } finally {
             ReferenceCountUtil.release(message);
@@ -137,21 +137,21 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (hasPongs) {
-            hasPongs = false;
+        if (hasUnflushedPongs) {
+            hasUnflushedPongs = false;
             ctx.flush();
         }
         ctx.fireChannelReadComplete();
     }
 
-    private void take(ChannelHandlerContext ctx, WebSocketFrame frame) {
+    private void handleFrame(ChannelHandlerContext ctx, WebSocketFrame frame) {
         if (frame instanceof CloseWebSocketFrame) {
             ctx.writeAndFlush(frame.retain());
             ctx.close();
         } else if (frame instanceof PingWebSocketFrame) {
             if (ctx.channel().isWritable()) { // a client that does not read gets no growing queue of pongs
                 ctx.write(new PongWebSocketFrame(frame.content().retain()));
-                hasPongs = true;
+                hasUnflushedPongs = true;
             }
         } else {
             ctx.fireChannelRead(frame.content().retain());
@@ -166,13 +166,13 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
             refuse(ctx, HttpResponseStatus.BAD_REQUEST, "This is not a valid HTTP request.");
         } else if (!new QueryStringDecoder(request.uri()).rawPath().equals(config.path())) {
             refuse(ctx, HttpResponseStatus.NOT_FOUND, "Web STOMP is at " + config.path() + ". There is no SockJS.");
-        } else if (!VERSION.equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION))) {
+        } else if (!WEBSOCKET_VERSION.equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION))) {
             refuse(ctx, HttpResponseStatus.UPGRADE_REQUIRED, "Web STOMP needs a WebSocket of version 13.");
         } else if (origin != null && !isAllowed(origin)) {
             LOG.warn(
                     "WebSocket from {} refused: its origin {} is not in web_stomp.allow_origins",
-                    Endpoints.client(ctx.channel()),
-                    ClientLogin.shown(origin));
+                    Endpoints.clientAddress(ctx.channel()),
+                    ClientLogin.sanitizeForLog(origin));
             refuse(ctx, HttpResponseStatus.FORBIDDEN, "Pages of this origin may not connect.");
         } else if (authorization != null && basicLogin == null) {
             refuse(ctx, HttpResponseStatus.BAD_REQUEST, "The Authorization header must be of the Basic scheme.");
@@ -186,12 +186,12 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
     }
 
     private static StompConfig.@Nullable Passcode parseBasic(String authorization) {
-        if (!authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+        if (!authorization.regionMatches(true, 0, BASIC_PREFIX, 0, BASIC_PREFIX.length())) {
             return null;
         }
         try {
             byte[] bytes = Base64.getDecoder()
-                    .decode(authorization.substring(BASIC.length()).strip());
+                    .decode(authorization.substring(BASIC_PREFIX.length()).strip());
             String[] parts = new String(bytes, StandardCharsets.UTF_8).split(":", 2);
             return parts.length == 2 ? new StompConfig.Passcode(parts[0], parts[1]) : null;
         } catch (IllegalArgumentException e) {
@@ -235,7 +235,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         response.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.TEXT_PLAIN)
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)
-                .set(HttpHeaderNames.SEC_WEBSOCKET_VERSION, VERSION)
+                .set(HttpHeaderNames.SEC_WEBSOCKET_VERSION, WEBSOCKET_VERSION)
                 .setInt(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes());
         ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
@@ -245,7 +245,8 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         if (client == null) {
             ctx.close();
         } else if (cause instanceof CorruptedWebSocketFrameException corrupt) {
-            client.malformed(StompException.fatal("Malformed WebSocket frame", String.valueOf(corrupt.getMessage())));
+            client.onMalformedFrame(
+                    StompException.fatal("Malformed WebSocket frame", String.valueOf(corrupt.getMessage())));
         } else {
             ctx.fireExceptionCaught(cause);
         }

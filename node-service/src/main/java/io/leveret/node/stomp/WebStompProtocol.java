@@ -18,7 +18,7 @@ public record WebStompProtocol(
         List<InetSocketAddress> addresses,
         @Nullable TlsConfig tls,
         @Nullable Networks proxies,
-        WebSocketConfig web)
+        WebSocketConfig webSocketConfig)
         implements ClientProtocol {
 
     private static final String NAME = "Web STOMP";
@@ -35,25 +35,25 @@ public record WebStompProtocol(
 
     @Override
     public void addHandlers(ChannelPipeline pipeline) {
-        new WebSocketHandler(web, config.loginTimeout()).addTo(pipeline);
+        new WebSocketHandler(webSocketConfig, config.loginTimeout()).addTo(pipeline);
     }
 
     @Override
     public Connection open(Channel socket, SerialExecutor executor, ClientServer server) {
         WebSocketHandler handler = socket.pipeline().get(WebSocketHandler.class);
-        StompConfig.Passcode basic = handler.basicLogin();
+        StompConfig.Passcode basicLogin = handler.basicLogin();
         Transport transport = new Transport(
                 NAME,
-                web.framing(),
-                web.bodyBytesMax(),
+                webSocketConfig.framing(),
+                webSocketConfig.maxBodyBytes(),
                 WebSocketConfig.LIMIT_NAME,
                 false,
                 "",
-                web.usesHttpAuth(),
-                basic == null ? config.defaultLogin() : basic);
+                webSocketConfig.usesHttpAuth(),
+                basicLogin == null ? config.defaultLogin() : basicLogin);
         StompConnection connection =
                 new StompConnection(socket, Endpoints.of(socket, names()), transport, config, server, executor);
-        handler.serve(connection);
+        handler.attach(connection);
         return connection;
     }
 }

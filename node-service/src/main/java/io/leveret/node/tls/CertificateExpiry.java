@@ -28,8 +28,8 @@ public final class CertificateExpiry {
      * @throws UncheckedIOException when the file cannot be read
      */
     public static List<Instant> ofChain(TlsFiles files) {
-        return ends(
-                () -> files.key() == null ? store(files.certificate(), files.password()) : pem(files.certificate()));
+        return expiryTimes(() ->
+                files.key() == null ? readPkcs12(files.certificate(), files.password()) : readPem(files.certificate()));
     }
 
     /**
@@ -38,8 +38,8 @@ public final class CertificateExpiry {
      * @throws UncheckedIOException when the file cannot be read
      */
     public static List<Instant> ofAuthorities(TlsFiles files) {
-        Path authorities = files.authorities();
-        return authorities == null ? List.of() : ends(() -> pem(authorities));
+        Path caFile = files.authorities();
+        return caFile == null ? List.of() : expiryTimes(() -> readPem(caFile));
     }
 
     @FunctionalInterface
@@ -47,7 +47,7 @@ public final class CertificateExpiry {
         Collection<? extends Certificate> read() throws IOException, GeneralSecurityException;
     }
 
-    private static List<Instant> ends(Source source) {
+    private static List<Instant> expiryTimes(Source source) {
         try {
             return source.read().stream()
                     .filter(X509Certificate.class::isInstance)
@@ -60,25 +60,25 @@ public final class CertificateExpiry {
         }
     }
 
-    private static Collection<? extends Certificate> pem(Path file) throws IOException, GeneralSecurityException {
+    private static Collection<? extends Certificate> readPem(Path file) throws IOException, GeneralSecurityException {
         try (InputStream in = Files.newInputStream(file)) {
             return CertificateFactory.getInstance("X.509").generateCertificates(in);
         }
     }
 
-    private static List<Certificate> store(Path file, @Nullable String password)
+    private static List<Certificate> readPkcs12(Path file, @Nullable String password)
             throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(file)) {
             store.load(in, password == null ? new char[0] : password.toCharArray());
         }
-        List<Certificate> all = new ArrayList<>();
+        List<Certificate> certificates = new ArrayList<>();
         for (String alias : Collections.list(store.aliases())) {
             Certificate[] chain = store.getCertificateChain(alias);
             if (chain != null) {
-                all.addAll(List.of(chain));
+                certificates.addAll(List.of(chain));
             }
         }
-        return all;
+        return certificates;
     }
 }

@@ -40,7 +40,7 @@ import org.springframework.boot.ssl.pem.PemSslStoreDetails;
  *
  * @param authorities a PEM file with the authorities to trust; null for those of the Java platform
  * @param certificate a PEM file with the certificate of this client; null when it has none
- * @param serverName the name to send and to expect; null for the host, and {@value #NO_NAME} for none
+ * @param serverName the name to send and to expect; null for the host, and {@value #SNI_DISABLED} for none
  * @param depth the most intermediate certificates
  */
 public record ClientTls(
@@ -51,10 +51,10 @@ public record ClientTls(
         @Nullable String keyPassword,
         @Nullable String serverName,
         int depth) {
-    private static final String NO_NAME = "disable";
+    private static final String SNI_DISABLED = "disable";
     private static final String VERIFY_PEER = "verify_peer";
     private static final String VERIFY_NONE = "verify_none";
-    private static final String DEPTH = "10";
+    private static final String DEFAULT_DEPTH = "10";
 
     /**
      * @param isVerifyingByDefault applies without {@code verify} and {@code cacertfile}
@@ -67,7 +67,7 @@ public record ClientTls(
         if (!verify.equals(VERIFY_PEER) && !verify.equals(VERIFY_NONE)) {
             throw new IllegalArgumentException("has an unknown value for verify; use verify_peer or verify_none");
         }
-        String depth = options.getOrDefault("depth", DEPTH);
+        String depth = options.getOrDefault("depth", DEFAULT_DEPTH);
         if (!depth.matches("[0-9]{1,3}")) {
             throw new IllegalArgumentException("has a depth that is not a number of certificates");
         }
@@ -83,8 +83,8 @@ public record ClientTls(
     }
 
     /** Performs the handshake on a connected socket. */
-    public SSLSocket connect(Socket plain, String host, int port) throws IOException {
-        return handshake(layer(plain, host, port));
+    public SSLSocket connect(Socket plainSocket, String host, int port) throws IOException {
+        return handshake(wrapSocket(plainSocket, host, port));
     }
 
     private SSLSocket handshake(SSLSocket socket) throws IOException {
@@ -94,38 +94,38 @@ public record ClientTls(
     }
 
     /** For a library that performs the handshake itself, on a connected socket. Call {@link #checkDepth} afterwards. */
-    public SSLSocketFactory sockets(List<String> versions) {
-        return new LayeredSocketFactory((plain, host, port) -> layer(plain, host, port, versions));
+    public SSLSocketFactory socketFactory(List<String> versions) {
+        return new LayeredSocketFactory((plainSocket, host, port) -> wrapSocket(plainSocket, host, port, versions));
     }
 
     /** The name that the certificate of this host must have; null if none is checked. */
     public @Nullable String verifiedName(String host) {
-        return !isVerifying || NO_NAME.equals(serverName) ? null : serverName == null ? host : serverName;
+        return !isVerifying || SNI_DISABLED.equals(serverName) ? null : serverName == null ? host : serverName;
     }
 
-    private SSLSocket layer(Socket plain, String host, int port, List<String> versions) throws IOException {
-        SSLSocket socket = layer(plain, host, port);
+    private SSLSocket wrapSocket(Socket plainSocket, String host, int port, List<String> versions) throws IOException {
+        SSLSocket socket = wrapSocket(plainSocket, host, port);
         socket.setEnabledProtocols(versions.toArray(String[]::new));
         return socket;
     }
 
-    private SSLSocket layer(Socket plain, String host, int port) throws IOException {
-        boolean isNamed = !NO_NAME.equals(serverName);
-        String name = isNamed && serverName != null ? serverName : host;
-        SSLSocket socket = (SSLSocket) context().getSocketFactory().createSocket(plain, name, port, true);
+    private SSLSocket wrapSocket(Socket plainSocket, String host, int port) throws IOException {
+        boolean usesServerName = !SNI_DISABLED.equals(serverName);
+        String name = usesServerName && serverName != null ? serverName : host;
+        SSLSocket socket = (SSLSocket) createContext().getSocketFactory().createSocket(plainSocket, name, port, true);
         SSLParameters parameters = socket.getSSLParameters();
-        if (!isNamed) {
+        if (!usesServerName) {
             parameters.setServerNames(List.of());
         } else if (serverName != null) {
             parameters.setServerNames(List.of(serverName(serverName)));
         }
-        parameters.setEndpointIdentificationAlgorithm(isVerifying && isNamed ? "HTTPS" : null);
+        parameters.setEndpointIdentificationAlgorithm(isVerifying && usesServerName ? "HTTPS" : null);
         socket.setSSLParameters(parameters);
         return socket;
     }
 
     public void checkDepth(SSLSession session) throws SSLException {
-        if (isVerifying && intermediates(session.getPeerCertificates()) > depth) {
+        if (isVerifying && countIntermediates(session.getPeerCertificates()) > depth) {
             throw new SSLException("the certificate chain is longer than depth=" + depth + " allows");
         }
     }
@@ -138,42 +138,46 @@ public record ClientTls(
         }
     }
 
-    private static long intermediates(Certificate[] chain) {
+    private static long countIntermediates(Certificate[] chain) {
         return Arrays.stream(chain)
                 .skip(1)
                 .map(X509Certificate.class::cast)
-                .filter(each -> !each.getSubjectX500Principal().equals(each.getIssuerX500Principal()))
+                .filter(certificate ->
+                        !certificate.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()))
                 .count();
     }
 
     /** Makes a request use these settings. */
     public void applyTo(HttpsURLConnection request) {
-        forRequests(TlsProtocols.VERSIONS).accept(request);
+        requestConfigurer(TlsProtocols.VERSIONS).accept(request);
     }
 
     /** The same for any number of requests, which then share their idle connections. */
-    public Consumer<HttpsURLConnection> forRequests(List<String> versions) {
-        LayeredSocketFactory sockets =
-                new LayeredSocketFactory((plain, host, port) -> handshake(layer(plain, host, port, versions)));
+    public Consumer<HttpsURLConnection> requestConfigurer(List<String> versions) {
+        LayeredSocketFactory socketFactory = new LayeredSocketFactory(
+                (plainSocket, host, port) -> handshake(wrapSocket(plainSocket, host, port, versions)));
         return request -> {
-            request.setSSLSocketFactory(sockets);
+            request.setSSLSocketFactory(socketFactory);
             // The handshake has checked the name, if it is to be checked.
             request.setHostnameVerifier((host, session) -> true);
         };
     }
 
     /** Reads the files. The check of names and depth is not part of it. */
-    public SSLContext context() throws SSLException {
+    public SSLContext createContext() throws SSLException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys(), isVerifying ? trusted() : new TrustManager[] {new InsecureTrustManager()}, null);
+            context.init(
+                    loadKeyManagers(),
+                    isVerifying ? loadTrustManagers() : new TrustManager[] {new InsecureTrustManager()},
+                    null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new SSLException("TLS cannot be set up: " + e.getMessage(), e);
         }
     }
 
-    private KeyManager @Nullable [] keys() throws GeneralSecurityException, SSLException {
+    private KeyManager @Nullable [] loadKeyManagers() throws GeneralSecurityException, SSLException {
         if (certificate == null || key == null) {
             return null;
         }
@@ -192,7 +196,7 @@ public record ClientTls(
         }
     }
 
-    private TrustManager[] trusted() throws GeneralSecurityException, SSLException {
+    private TrustManager[] loadTrustManagers() throws GeneralSecurityException, SSLException {
         KeyStore store = null;
         if (authorities != null) {
             store = KeyStore.getInstance(KeyStore.getDefaultType());

@@ -10,18 +10,18 @@ import javax.net.ssl.SSLSocketFactory;
 final class LayeredSocketFactory extends SSLSocketFactory {
     @FunctionalInterface
     interface TlsWrapper {
-        Socket connect(Socket plain, String host, int port) throws IOException;
+        Socket wrap(Socket plainSocket, String host, int port) throws IOException;
     }
 
-    private final TlsWrapper tls;
+    private final TlsWrapper wrapper;
 
-    LayeredSocketFactory(TlsWrapper tls) {
-        this.tls = tls;
+    LayeredSocketFactory(TlsWrapper wrapper) {
+        this.wrapper = wrapper;
     }
 
     @Override
-    public Socket createSocket(Socket plain, String host, int port, boolean isClosedWithIt) throws IOException {
-        return tls.connect(plain, host, port);
+    public Socket createSocket(Socket plainSocket, String host, int port, boolean autoClose) throws IOException {
+        return wrapper.wrap(plainSocket, host, port);
     }
 
     @Override
@@ -31,25 +31,25 @@ final class LayeredSocketFactory extends SSLSocketFactory {
 
     @Override
     public Socket createSocket(String host, int port) throws IOException {
-        throw unconnected();
+        throw notConnectedError();
     }
 
     @Override
     public Socket createSocket(String host, int port, InetAddress local, int localPort) throws IOException {
-        throw unconnected();
+        throw notConnectedError();
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port) throws IOException {
-        throw unconnected();
+        throw notConnectedError();
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) throws IOException {
-        throw unconnected();
+        throw notConnectedError();
     }
 
-    private static IOException unconnected() {
+    private static IOException notConnectedError() {
         return new IOException("TLS is only added to a connected socket");
     }
 

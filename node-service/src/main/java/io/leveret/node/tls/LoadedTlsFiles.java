@@ -34,24 +34,25 @@ import org.springframework.core.NestedExceptionUtils;
 /**
  * One version of the TLS files, in memory. Each has its own context, so no session of an earlier version is resumed.
  *
- * @param authorities null when no CA bundle is configured
+ * @param trustManager null when no CA bundle is configured
  */
 record LoadedTlsFiles(
         SSLContext context,
-        X509ExtendedKeyManager keys,
-        @Nullable X509ExtendedTrustManager authorities) {
+        X509ExtendedKeyManager keyManager,
+        @Nullable X509ExtendedTrustManager trustManager) {
     /** @throws IllegalStateException when the files cannot be used */
-    static LoadedTlsFiles of(TlsFiles files) {
-        Path bundle = files.authorities();
+    static LoadedTlsFiles load(TlsFiles files) {
+        Path caFile = files.authorities();
         try {
-            X509ExtendedKeyManager keys = keys(files);
-            X509ExtendedTrustManager authorities = bundle == null ? null : reading(bundle, () -> authorities(bundle));
+            X509ExtendedKeyManager keyManager = keys(files);
+            X509ExtendedTrustManager trustManager =
+                    caFile == null ? null : readOrFail(caFile, () -> authorities(caFile));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    new X509ExtendedKeyManager[] {keys},
-                    authorities == null ? null : new TrustManager[] {authorities},
+                    new X509ExtendedKeyManager[] {keyManager},
+                    trustManager == null ? null : new TrustManager[] {trustManager},
                     null);
-            return new LoadedTlsFiles(context, keys, authorities);
+            return new LoadedTlsFiles(context, keyManager, trustManager);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("cannot load the TLS files: " + Causes.describe(e), e);
         }
@@ -67,27 +68,28 @@ record LoadedTlsFiles(
         } else {
             PemSslStore store = Objects.requireNonNull(PemSslStore.load(
                     PemSslStoreDetails.forCertificate(uri(file)).withPrivateKey(key.read())));
-            X509Certificate own = reading(file, store::certificates).get(0);
-            if (!isPair(reading(key, store::privateKey), own.getPublicKey())) {
+            X509Certificate leafCertificate =
+                    readOrFail(file, store::certificates).get(0);
+            if (!isKeyPair(readOrFail(key, store::privateKey), leafCertificate.getPublicKey())) {
                 throw new IllegalStateException(
                         "the key in " + files.key() + " does not match the certificate in " + file);
             }
             stores = new PemSslStoreBundle(store, null);
         }
-        return (X509ExtendedKeyManager) reading(file, () -> managers(stores).getKeyManagers()[0]);
+        return (X509ExtendedKeyManager) readOrFail(file, () -> managers(stores).getKeyManagers()[0]);
     }
 
-    private static X509ExtendedTrustManager authorities(Path bundle) {
+    private static X509ExtendedTrustManager authorities(Path caFile) {
         return (X509ExtendedTrustManager)
-                managers(new PemSslStoreBundle(null, PemSslStoreDetails.forCertificate(uri(bundle))))
+                managers(new PemSslStoreBundle(null, PemSslStoreDetails.forCertificate(uri(caFile))))
                         .getTrustManagers()[0];
     }
 
     /** Spring's exceptions do not name the file. */
     @SuppressWarnings("IllegalCatch") // and they are of several classes
-    private static <T> T reading(Object file, Supplier<@Nullable T> content) {
+    private static <T> T readOrFail(Object file, Supplier<@Nullable T> loader) {
         try {
-            return Objects.requireNonNull(content.get(), "it is empty");
+            return Objects.requireNonNull(loader.get(), "it is empty");
         } catch (RuntimeException e) {
             throw new IllegalStateException(Causes.cannotRead(file, NestedExceptionUtils.getMostSpecificCause(e)));
         }
@@ -101,25 +103,26 @@ record LoadedTlsFiles(
         return file.toUri().toString();
     }
 
-    private static boolean isPair(PrivateKey key, PublicKey shown) throws GeneralSecurityException {
-        if (key instanceof RSAKey own) {
-            return shown instanceof RSAKey other && own.getModulus().equals(other.getModulus());
+    private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
+        if (key instanceof RSAKey rsaPrivateKey) {
+            return publicKey instanceof RSAKey rsaPublicKey
+                    && rsaPrivateKey.getModulus().equals(rsaPublicKey.getModulus());
         }
         String algorithm = switch (key.getAlgorithm()) {
             case "EC" -> "SHA256withECDSA";
             case "DSA" -> "SHA256withDSA";
             default -> key.getAlgorithm();
         };
-        Signature signing = Signature.getInstance(algorithm);
-        signing.initSign(key);
-        signing.update(shown.getEncoded());
-        byte[] signature = signing.sign();
+        Signature signer = Signature.getInstance(algorithm);
+        signer.initSign(key);
+        signer.update(publicKey.getEncoded());
+        byte[] signature = signer.sign();
         try {
-            Signature checking = Signature.getInstance(algorithm);
-            checking.initVerify(shown);
-            checking.update(shown.getEncoded());
-            return checking.verify(signature);
-        } catch (GeneralSecurityException otherAlgorithm) {
+            Signature verifier = Signature.getInstance(algorithm);
+            verifier.initVerify(publicKey);
+            verifier.update(publicKey.getEncoded());
+            return verifier.verify(signature);
+        } catch (GeneralSecurityException algorithmMismatch) {
             return false;
         }
     }
@@ -127,25 +130,26 @@ record LoadedTlsFiles(
     /** The certificates that this node may show, without their chains. */
     List<X509Certificate> certificates() {
         return Stream.of("RSA", "RSASSA-PSS", "EC", "EdDSA")
-                .flatMap(
-                        type -> Stream.of(Objects.requireNonNullElse(keys.getServerAliases(type, null), new String[0])))
-                .map(alias -> keys.getCertificateChain(alias)[0])
+                .flatMap(type ->
+                        Stream.of(Objects.requireNonNullElse(keyManager.getServerAliases(type, null), new String[0])))
+                .map(alias -> keyManager.getCertificateChain(alias)[0])
                 .toList();
     }
 
     /** What an operator compares with the files. */
     @Override
     public String toString() {
-        String own = certificates().stream()
-                .map(each -> "'" + each.getSubjectX500Principal() + "' from '" + each.getIssuerX500Principal()
-                        + "', valid until " + each.getNotAfter().toInstant())
+        String summary = certificates().stream()
+                .map(certificate ->
+                        "'" + certificate.getSubjectX500Principal() + "' from '" + certificate.getIssuerX500Principal()
+                                + "', valid until " + certificate.getNotAfter().toInstant())
                 .collect(Collectors.joining("; "));
-        return authorities == null
-                ? own
-                : Arrays.stream(authorities.getAcceptedIssuers())
-                        .map(each -> "'" + each.getSubjectX500Principal() + "'")
+        return trustManager == null
+                ? summary
+                : Arrays.stream(trustManager.getAcceptedIssuers())
+                        .map(certificate -> "'" + certificate.getSubjectX500Principal() + "'")
                         .sorted()
                         .limit(10)
-                        .collect(Collectors.joining(", ", own + "; trusted CAs: ", ""));
+                        .collect(Collectors.joining(", ", summary + "; trusted CAs: ", ""));
     }
 }

@@ -14,15 +14,15 @@ import javax.net.ssl.TrustManager;
 
 /** Passes each call to the context that was loaded last, for libraries that keep the context they were given. */
 final class ReloadableContext extends SSLContextSpi {
-    private final Supplier<SSLContext> latest;
+    private final Supplier<SSLContext> delegate;
 
-    private ReloadableContext(Supplier<SSLContext> latest) {
-        this.latest = latest;
+    private ReloadableContext(Supplier<SSLContext> delegate) {
+        this.delegate = delegate;
     }
 
-    static SSLContext of(Supplier<SSLContext> latest) {
-        SSLContext first = latest.get();
-        return new SSLContext(new ReloadableContext(latest), first.getProvider(), first.getProtocol()) {};
+    static SSLContext of(Supplier<SSLContext> delegate) {
+        SSLContext initial = delegate.get();
+        return new SSLContext(new ReloadableContext(delegate), initial.getProvider(), initial.getProtocol()) {};
     }
 
     @Override
@@ -33,31 +33,31 @@ final class ReloadableContext extends SSLContextSpi {
 
     @Override
     protected SSLSocketFactory engineGetSocketFactory() {
-        return latest.get().getSocketFactory();
+        return delegate.get().getSocketFactory();
     }
 
     @Override
     protected SSLServerSocketFactory engineGetServerSocketFactory() {
-        return latest.get().getServerSocketFactory();
+        return delegate.get().getServerSocketFactory();
     }
 
     @Override
     protected SSLEngine engineCreateSSLEngine() {
-        return latest.get().createSSLEngine();
+        return delegate.get().createSSLEngine();
     }
 
     @Override
     protected SSLEngine engineCreateSSLEngine(String host, int port) {
-        return latest.get().createSSLEngine(host, port);
+        return delegate.get().createSSLEngine(host, port);
     }
 
     @Override
     protected SSLSessionContext engineGetServerSessionContext() {
-        return latest.get().getServerSessionContext();
+        return delegate.get().getServerSessionContext();
     }
 
     @Override
     protected SSLSessionContext engineGetClientSessionContext() {
-        return latest.get().getClientSessionContext();
+        return delegate.get().getClientSessionContext();
     }
 }

@@ -13,52 +13,52 @@ import org.jspecify.annotations.Nullable;
  * Passes each call to the key manager that was loaded last, for libraries that keep the key manager they were given.
  */
 final class ReloadableKeyManager extends X509ExtendedKeyManager {
-    private final Supplier<X509ExtendedKeyManager> latest;
+    private final Supplier<X509ExtendedKeyManager> delegate;
 
-    ReloadableKeyManager(Supplier<X509ExtendedKeyManager> latest) {
-        this.latest = latest;
+    ReloadableKeyManager(Supplier<X509ExtendedKeyManager> delegate) {
+        this.delegate = delegate;
     }
 
     @Override
     public String @Nullable [] getClientAliases(String keyType, Principal @Nullable [] issuers) {
-        return latest.get().getClientAliases(keyType, issuers);
+        return delegate.get().getClientAliases(keyType, issuers);
     }
 
     @Override
     public @Nullable String chooseClientAlias(
             String[] keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
-        return latest.get().chooseClientAlias(keyType, issuers, socket);
+        return delegate.get().chooseClientAlias(keyType, issuers, socket);
     }
 
     @Override
     public String @Nullable [] getServerAliases(String keyType, Principal @Nullable [] issuers) {
-        return latest.get().getServerAliases(keyType, issuers);
+        return delegate.get().getServerAliases(keyType, issuers);
     }
 
     @Override
     public @Nullable String chooseServerAlias(String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
-        return latest.get().chooseServerAlias(keyType, issuers, socket);
+        return delegate.get().chooseServerAlias(keyType, issuers, socket);
     }
 
     @Override
     public @Nullable String chooseEngineClientAlias(
             String[] keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-        return latest.get().chooseEngineClientAlias(keyType, issuers, engine);
+        return delegate.get().chooseEngineClientAlias(keyType, issuers, engine);
     }
 
     @Override
     public @Nullable String chooseEngineServerAlias(
             String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-        return latest.get().chooseEngineServerAlias(keyType, issuers, engine);
+        return delegate.get().chooseEngineServerAlias(keyType, issuers, engine);
     }
 
     @Override
     public X509Certificate @Nullable [] getCertificateChain(String alias) {
-        return latest.get().getCertificateChain(alias);
+        return delegate.get().getCertificateChain(alias);
     }
 
     @Override
     public @Nullable PrivateKey getPrivateKey(String alias) {
-        return latest.get().getPrivateKey(alias);
+        return delegate.get().getPrivateKey(alias);
     }
 }

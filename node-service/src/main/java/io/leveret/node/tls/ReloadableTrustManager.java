@@ -13,48 +13,48 @@ import org.jspecify.annotations.Nullable;
  * given.
  */
 class ReloadableTrustManager extends X509ExtendedTrustManager {
-    private final Supplier<X509ExtendedTrustManager> latest;
+    private final Supplier<X509ExtendedTrustManager> delegate;
 
-    ReloadableTrustManager(Supplier<X509ExtendedTrustManager> latest) {
-        this.latest = latest;
+    ReloadableTrustManager(Supplier<X509ExtendedTrustManager> delegate) {
+        this.delegate = delegate;
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        latest.get().checkClientTrusted(chain, authType);
+        delegate.get().checkClientTrusted(chain, authType);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        latest.get().checkServerTrusted(chain, authType);
+        delegate.get().checkServerTrusted(chain, authType);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws CertificateException {
-        latest.get().checkClientTrusted(chain, authType, socket);
+        delegate.get().checkClientTrusted(chain, authType, socket);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws CertificateException {
-        latest.get().checkServerTrusted(chain, authType, socket);
+        delegate.get().checkServerTrusted(chain, authType, socket);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
             throws CertificateException {
-        latest.get().checkClientTrusted(chain, authType, engine);
+        delegate.get().checkClientTrusted(chain, authType, engine);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
             throws CertificateException {
-        latest.get().checkServerTrusted(chain, authType, engine);
+        delegate.get().checkServerTrusted(chain, authType, engine);
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return latest.get().getAcceptedIssuers();
+        return delegate.get().getAcceptedIssuers();
     }
 }

@@ -18,45 +18,45 @@ public final class TlsFileWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TlsFileWatcher.class);
 
     /** The files are replaced one by one, so they are loaded only when none has changed for this long. */
-    private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long POLL_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final TlsFiles files;
     private final TlsMaterial material;
     private final Worker worker;
-    private List<String> seen;
-    private List<String> tried;
+    private List<String> previousDigests;
+    private List<String> attemptedDigests;
 
     /** @throws RuntimeException when the files cannot be used */
-    public TlsFileWatcher(TlsFiles files, FaultHandler faults) {
+    public TlsFileWatcher(TlsFiles files, FaultHandler faultHandler) {
         this.files = files;
-        seen = files.digests();
-        tried = seen;
-        material = new TlsMaterial(LoadedTlsFiles.of(files));
-        worker = Worker.start("tls-files", this::look, faults);
+        previousDigests = files.digests();
+        attemptedDigests = previousDigests;
+        material = new TlsMaterial(LoadedTlsFiles.load(files));
+        worker = Worker.start("tls-files", this::poll, faultHandler);
     }
 
     /** @throws IllegalStateException when the files cannot be used */
-    public static void check(TlsFiles files) {
-        LoadedTlsFiles.of(files);
+    public static void validate(TlsFiles files) {
+        LoadedTlsFiles.load(files);
     }
 
-    private long look() {
-        List<String> now = files.digests();
-        if (now.equals(seen) && !now.equals(tried)) {
-            tried = now;
-            Throwable fault = FaultIsolation.faultOf(this::reload);
-            if (fault != null) {
+    private long poll() {
+        List<String> digests = files.digests();
+        if (digests.equals(previousDigests) && !digests.equals(attemptedDigests)) {
+            attemptedDigests = digests;
+            Throwable failure = FaultIsolation.runCatching(this::reload);
+            if (failure != null) {
                 LOG.warn(
                         "the TLS files have changed but cannot be used, so the previous ones stay in use: {}",
-                        Causes.describe(NestedExceptionUtils.getMostSpecificCause(fault)));
+                        Causes.describe(NestedExceptionUtils.getMostSpecificCause(failure)));
             }
         }
-        seen = now;
-        return LOOK_NANOS;
+        previousDigests = digests;
+        return POLL_INTERVAL_NANOS;
     }
 
     private void reload() {
-        LoadedTlsFiles loaded = LoadedTlsFiles.of(files);
+        LoadedTlsFiles loaded = LoadedTlsFiles.load(files);
         material.replace(loaded);
         LOG.info("the TLS certificates were reloaded; new connections use them: {}", loaded);
     }

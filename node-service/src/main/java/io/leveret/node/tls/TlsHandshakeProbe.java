@@ -22,13 +22,13 @@ import org.springframework.core.NestedExceptionUtils;
 /** One mutual TLS handshake with a port of another node, which tells why it fails. One thread, which it blocks. */
 public final class TlsHandshakeProbe {
     /** With TLS 1.3 a client's handshake succeeds before the server has checked its certificate. */
-    private static final String VERSION = "TLSv1.2";
+    private static final String PROBE_TLS_VERSION = "TLSv1.2";
 
     private final TlsMaterial tls;
     private final String self;
     private final String peer;
     private final String host;
-    private @Nullable String distrust;
+    private @Nullable String trustError;
     private boolean isPeerTrusted;
 
     /** @param host the name or address that the peer's certificate must have */
@@ -45,40 +45,41 @@ public final class TlsHandshakeProbe {
      * @return what is wrong with a certificate; empty when both sides accept each other
      * @throws IOException when the peer shows no certificate, or stops responding
      */
-    public Optional<String> run(Socket connected) throws IOException {
-        try (SSLSocket socket =
-                (SSLSocket) context().getSocketFactory().createSocket(connected, host, connected.getPort(), true)) {
+    public Optional<String> run(Socket connectedSocket) throws IOException {
+        try (SSLSocket socket = (SSLSocket) createContext()
+                .getSocketFactory()
+                .createSocket(connectedSocket, host, connectedSocket.getPort(), true)) {
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             parameters.setApplicationProtocols(new String[] {"h2"});
-            if (List.of(parameters.getProtocols()).contains(VERSION)) {
-                parameters.setProtocols(new String[] {VERSION});
+            if (List.of(parameters.getProtocols()).contains(PROBE_TLS_VERSION)) {
+                parameters.setProtocols(new String[] {PROBE_TLS_VERSION});
             }
             socket.setSSLParameters(parameters);
             socket.startHandshake();
             return Optional.empty();
         } catch (IOException e) {
-            if (distrust == null && (!isPeerTrusted || e instanceof SocketTimeoutException)) {
+            if (trustError == null && (!isPeerTrusted || e instanceof SocketTimeoutException)) {
                 throw e;
             }
-            return Optional.of(distrust == null ? whyRefused() : distrust);
+            return Optional.of(trustError == null ? explainRejection() : trustError);
         }
     }
 
     /** A new one, because a resumed session would check no certificate. */
-    private SSLContext context() {
+    private SSLContext createContext() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {tls.keys()}, new TrustManager[] {new DiagnosingTrustManager()}, null);
+            context.init(new KeyManager[] {tls.keyManager()}, new TrustManager[] {new DiagnosingTrustManager()}, null);
             return context;
-        } catch (GeneralSecurityException every) {
-            throw new IllegalStateException("every Java platform has TLS", every);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has TLS", e);
         }
     }
 
     private final class DiagnosingTrustManager extends ReloadableTrustManager {
         DiagnosingTrustManager() {
-            super(tls::authorities);
+            super(tls::trustManager);
         }
 
         @Override
@@ -88,44 +89,49 @@ public final class TlsHandshakeProbe {
                 super.checkServerTrusted(chain, authType, socket);
                 isPeerTrusted = true;
             } catch (CertificateException e) {
-                distrust = outOfDate(peer, List.of(chain)).orElseGet(() -> whyUntrusted(chain, authType));
+                trustError =
+                        findValidityError(peer, List.of(chain)).orElseGet(() -> explainUntrustedPeer(chain, authType));
                 throw e;
             }
         }
     }
 
-    private String whyUntrusted(X509Certificate[] chain, String authType) {
+    private String explainUntrustedPeer(X509Certificate[] chain, String authType) {
         try {
             // Without a socket this checks no host name.
-            tls.authorities().checkServerTrusted(chain, authType);
+            tls.trustManager().checkServerTrusted(chain, authType);
             return "the TLS certificate of " + peer + " does not name the host " + host;
         } catch (CertificateException e) {
-            String why = Causes.describe(NestedExceptionUtils.getMostSpecificCause(e));
-            return untrusted(self, peer, chain[0]) + (why.contains("certification path") ? "" : ": " + why);
+            String reason = Causes.describe(NestedExceptionUtils.getMostSpecificCause(e));
+            return untrustedMessage(self, peer, chain[0])
+                    + (reason.contains("certification path") ? "" : ": " + reason);
         }
     }
 
-    private String whyRefused() {
-        List<X509Certificate> own = tls.current().certificates();
-        return outOfDate(self, own)
-                .orElseGet(() -> own.isEmpty() ? self + " has no TLS certificate" : untrusted(peer, self, own.get(0)));
+    private String explainRejection() {
+        List<X509Certificate> localCertificates = tls.current().certificates();
+        return findValidityError(self, localCertificates)
+                .orElseGet(() -> localCertificates.isEmpty()
+                        ? self + " has no TLS certificate"
+                        : untrustedMessage(peer, self, localCertificates.get(0)));
     }
 
-    private static String untrusted(String checking, String owner, X509Certificate certificate) {
-        return checking + " does not trust the TLS certificate of " + owner + ", issued by '"
+    private static String untrustedMessage(String verifyingNode, String owner, X509Certificate certificate) {
+        return verifyingNode + " does not trust the TLS certificate of " + owner + ", issued by '"
                 + certificate.getIssuerX500Principal() + "'";
     }
 
-    private static Optional<String> outOfDate(String owner, List<X509Certificate> chain) {
-        for (X509Certificate each : chain) {
-            String named = "the TLS certificate '" + each.getSubjectX500Principal() + "' of " + owner;
+    private static Optional<String> findValidityError(String owner, List<X509Certificate> chain) {
+        for (X509Certificate certificate : chain) {
+            String description = "the TLS certificate '" + certificate.getSubjectX500Principal() + "' of " + owner;
             try {
-                each.checkValidity();
+                certificate.checkValidity();
             } catch (CertificateExpiredException e) {
-                return Optional.of(named + " expired at " + each.getNotAfter().toInstant());
-            } catch (CertificateNotYetValidException e) {
                 return Optional.of(
-                        named + " is not valid before " + each.getNotBefore().toInstant());
+                        description + " expired at " + certificate.getNotAfter().toInstant());
+            } catch (CertificateNotYetValidException e) {
+                return Optional.of(description + " is not valid before "
+                        + certificate.getNotBefore().toInstant());
             }
         }
         return Optional.empty();

@@ -16,13 +16,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
 public final class TlsMaterial {
     private volatile LoadedTlsFiles current;
     private final SSLContext context;
-    private final X509ExtendedKeyManager keys =
-            new ReloadableKeyManager(() -> current().keys());
-    private final X509ExtendedTrustManager authorities = new ReloadableTrustManager(
-            () -> Objects.requireNonNull(current().authorities(), "no CA certificates are configured"));
+    private final X509ExtendedKeyManager keyManager =
+            new ReloadableKeyManager(() -> current().keyManager());
+    private final X509ExtendedTrustManager trustManager = new ReloadableTrustManager(
+            () -> Objects.requireNonNull(current().trustManager(), "no CA certificates are configured"));
 
-    TlsMaterial(LoadedTlsFiles first) {
-        current = first;
+    TlsMaterial(LoadedTlsFiles initial) {
+        current = initial;
         context = ReloadableContext.of(() -> current().context());
     }
 
@@ -39,25 +39,25 @@ public final class TlsMaterial {
     }
 
     /** For clients that accept no {@link #context}. */
-    public X509ExtendedKeyManager keys() {
-        return keys;
+    public X509ExtendedKeyManager keyManager() {
+        return keyManager;
     }
 
     /** For clients that accept no {@link #context}. A server would ask for certificates of the CAs that it saw at its start. */
-    public X509ExtendedTrustManager authorities() {
-        return authorities;
+    public X509ExtendedTrustManager trustManager() {
+        return trustManager;
     }
 
     /** The certificates that this node may show now, in DER, without their chains. */
     public List<byte[]> certificates() {
-        List<byte[]> all = new ArrayList<>();
-        for (X509Certificate each : current.certificates()) {
+        List<byte[]> encoded = new ArrayList<>();
+        for (X509Certificate certificate : current.certificates()) {
             try {
-                all.add(each.getEncoded());
+                encoded.add(certificate.getEncoded());
             } catch (CertificateEncodingException e) {
                 throw new IllegalStateException("a certificate that was loaded cannot be encoded", e);
             }
         }
-        return all;
+        return encoded;
     }
 }

@@ -37,25 +37,29 @@ public final class DataUpgrade {
 
     private static final int MIB_SHIFT = 20;
 
-    private final Path data;
+    private final Path dataDirectory;
     private final List<MemberAddress> members;
-    private final BiFunction<Roster, Path, MetadataSettings> settings;
+    private final BiFunction<Roster, Path, MetadataSettings> settingsFactory;
     private final DirectorySwap swap;
 
     /**
      * @param members from the settings, because format 1 did not store them
-     * @param settings the settings of this node's metadata, for a cluster and a data folder
+     * @param settingsFactory the settings of this node's metadata, for a cluster and a data folder
      */
-    public DataUpgrade(Path data, List<MemberAddress> members, BiFunction<Roster, Path, MetadataSettings> settings) {
-        this.data = data.toAbsolutePath();
+    public DataUpgrade(
+            Path dataDirectory,
+            List<MemberAddress> members,
+            BiFunction<Roster, Path, MetadataSettings> settingsFactory) {
+        this.dataDirectory = dataDirectory.toAbsolutePath();
         this.members = members;
-        this.settings = settings;
-        this.swap = new DirectorySwap(this.data);
+        this.settingsFactory = settingsFactory;
+        this.swap = new DirectorySwap(this.dataDirectory);
     }
 
     /** Whether {@link #run} has a journal to convert, or a conversion to finish. It reads little, and needs no lock. */
-    public boolean isDue() throws IOException {
-        return DirectorySwap.isUnfinished(data) || V1JournalConverter.isIn(data.resolve(DirectorySwap.JOURNAL));
+    public boolean isRequired() throws IOException {
+        return DirectorySwap.isUnfinished(dataDirectory)
+                || V1JournalConverter.existsIn(dataDirectory.resolve(DirectorySwap.JOURNAL));
     }
 
     /** @throws IOException when this release must not open the folder; its data is unchanged then */
@@ -63,90 +67,93 @@ public final class DataUpgrade {
         for (DirectorySwap.Step step : prepare()) {
             step.run();
         }
-        Path original = data.resolve(DirectorySwap.ORIGINAL);
+        Path original = dataDirectory.resolve(DirectorySwap.ORIGINAL);
         if (FileTree.exists(original)) {
             LOG.info(
                     "{} has the data as release 0.1.0 left it ({} MiB). Delete it when you will not go back: see docs/operating/upgrading.md",
                     original,
-                    size(original) >> MIB_SHIFT);
+                    treeSize(original) >> MIB_SHIFT);
         }
     }
 
     /** Converts beside the original. Returns the steps that put the result in its place. */
     List<DirectorySwap.Step> prepare() throws IOException {
-        if (DirectorySwap.isUnfinished(data)) {
-            LOG.info("finishing the conversion of {}", data);
+        if (DirectorySwap.isUnfinished(dataDirectory)) {
+            LOG.info("finishing the conversion of {}", dataDirectory);
             return swap.steps();
         }
-        StoredVersions.LegacyData old = StoredVersions.check(data);
+        StoredVersions.LegacyData legacy = StoredVersions.check(dataDirectory);
         swap.clear();
-        if (!old.isAny()) {
+        if (!legacy.hasAny()) {
             return List.of();
         }
-        V1MetadataConverter.takeBack(settings.apply(new Roster(Roster.NO_ID, members), data));
+        V1MetadataConverter.restoreSetAsideGroup(
+                settingsFactory.apply(new Roster(Roster.NO_ID, members), dataDirectory));
         checkDisk();
-        LOG.info("converting the data of release 0.1.0 in {}", data);
+        LOG.info("converting the data of release 0.1.0 in {}", dataDirectory);
         try {
-            convert(StoredVersions.check(data), swap.prepare());
+            convert(StoredVersions.check(dataDirectory), swap.prepare());
         } catch (IOException e) {
             swap.clear();
             // Without a cause, because a start prints the innermost message.
-            throw new IOException("the data of release 0.1.0 in " + data + " was not converted, and is unchanged: "
-                    + Causes.describe(e));
+            throw new IOException("the data of release 0.1.0 in " + dataDirectory
+                    + " was not converted, and is unchanged: " + Causes.describe(e));
         }
         return swap.steps();
     }
 
-    private void convert(StoredVersions.LegacyData old, Path target) throws IOException {
-        if (old.isMetadata()) {
+    private void convert(StoredVersions.LegacyData legacy, Path target) throws IOException {
+        if (legacy.hasMetadata()) {
             Roster roster = new Roster(CLUSTER_ID, members);
-            MetadataSettings converted = settings.apply(roster, target);
-            checkName(
+            MetadataSettings converted = settingsFactory.apply(roster, target);
+            checkNodeName(
                     converted,
-                    V1MetadataConverter.convert(settings.apply(new Roster(Roster.NO_ID, members), data), converted));
-            MemberFiles.in(target).store(roster);
+                    V1MetadataConverter.convert(
+                            settingsFactory.apply(new Roster(Roster.NO_ID, members), dataDirectory), converted));
+            MemberFiles.forDataDirectory(target).store(roster);
         }
-        if (old.isJournal()) {
+        if (legacy.hasJournal()) {
             new V1JournalConverter(new V1StreamConverter())
-                    .convert(data.resolve(DirectorySwap.JOURNAL), target.resolve(DirectorySwap.JOURNAL));
+                    .convert(dataDirectory.resolve(DirectorySwap.JOURNAL), target.resolve(DirectorySwap.JOURNAL));
         }
     }
 
     /** The roster comes from the settings, so a wrong name must not get into it. */
-    private void checkName(MetadataSettings own, ClusterImage image) throws IOException {
-        UUID store = NodeIdentity.last(data).map(NodeIdentity::storeId).orElse(null);
-        for (ClusterNode each : image.nodes().values()) {
-            if (each.storeId().equals(store) && !each.name().equals(own.node())) {
-                throw new IOException("it belongs to " + each.name() + ", not to " + own.node()
+    private void checkNodeName(MetadataSettings localSettings, ClusterImage image) throws IOException {
+        UUID storeId =
+                NodeIdentity.readLast(dataDirectory).map(NodeIdentity::storeId).orElse(null);
+        for (ClusterNode node : image.nodes().values()) {
+            if (node.storeId().equals(storeId) && !node.name().equals(localSettings.node())) {
+                throw new IOException("it belongs to " + node.name() + ", not to " + localSettings.node()
                         + ". Give the node its former name and its former LEVERET_INITIAL_MEMBERS");
             }
         }
     }
 
     private void checkDisk() throws IOException {
-        FileStore disk = Files.getFileStore(data);
-        long needed = 0;
+        FileStore disk = Files.getFileStore(dataDirectory);
+        long requiredBytes = 0;
         for (String name : List.of(DirectorySwap.JOURNAL, DirectorySwap.METADATA)) {
-            Path part = data.resolve(name);
-            if (Files.isSymbolicLink(part)
-                    || (FileTree.exists(part) && !Files.getFileStore(part).equals(disk))) {
-                throw new IOException(part + " is a link or a mount point, so it cannot be converted. Put its files"
+            Path path = dataDirectory.resolve(name);
+            if (Files.isSymbolicLink(path)
+                    || (FileTree.exists(path) && !Files.getFileStore(path).equals(disk))) {
+                throw new IOException(path + " is a link or a mount point, so it cannot be converted. Put its files"
                         + " into a plain folder of that name for this one start");
             }
-            needed += size(part);
+            requiredBytes += treeSize(path);
         }
-        if (disk.getUsableSpace() < needed) {
-            throw new IOException(
-                    "converting the data of release 0.1.0 in " + data + " takes " + ((needed >> MIB_SHIFT) + 1)
-                            + " MiB beside the original, and " + (disk.getUsableSpace() >> MIB_SHIFT)
-                            + " MiB are free. Free disk space, or move the directory to a larger disk. Nothing was changed");
+        if (disk.getUsableSpace() < requiredBytes) {
+            throw new IOException("converting the data of release 0.1.0 in " + dataDirectory + " takes "
+                    + ((requiredBytes >> MIB_SHIFT) + 1)
+                    + " MiB beside the original, and " + (disk.getUsableSpace() >> MIB_SHIFT)
+                    + " MiB are free. Free disk space, or move the directory to a larger disk. Nothing was changed");
         }
     }
 
-    private static long size(Path folder) throws IOException {
+    private static long treeSize(Path directory) throws IOException {
         long bytes = 0;
-        for (Path each : FileTree.list(folder)) {
-            bytes += Files.size(each);
+        for (Path path : FileTree.list(directory)) {
+            bytes += Files.size(path);
         }
         return bytes;
     }

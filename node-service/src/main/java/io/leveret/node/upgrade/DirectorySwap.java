@@ -37,21 +37,21 @@ final class DirectorySwap {
         void run() throws IOException;
     }
 
-    private final Path data;
-    private final Path work;
-    private final Path fresh;
-    private final Path old;
+    private final Path dataDirectory;
+    private final Path workDirectory;
+    private final Path stagingDirectory;
+    private final Path backupDirectory;
 
-    DirectorySwap(Path data) {
-        this.data = data;
-        this.work = data.resolve("converting");
-        this.fresh = work.resolve("new");
-        this.old = work.resolve("old");
+    DirectorySwap(Path dataDirectory) {
+        this.dataDirectory = dataDirectory;
+        this.workDirectory = dataDirectory.resolve("converting");
+        this.stagingDirectory = workDirectory.resolve("new");
+        this.backupDirectory = workDirectory.resolve("old");
     }
 
     /** Whether a swap has begun, so that only {@link #steps} may touch the folder. */
-    static boolean isUnfinished(Path data) throws IOException {
-        return new AtomicFile(data.resolve(IDENTITY))
+    static boolean isUnfinished(Path dataDirectory) throws IOException {
+        return new AtomicFile(dataDirectory.resolve(IDENTITY))
                 .read()
                 .filter(bytes -> Arrays.equals(bytes, MARKER))
                 .isPresent();
@@ -60,66 +60,66 @@ final class DirectorySwap {
     /** Returns an empty data folder for the converted parts. */
     Path prepare() throws IOException {
         clear();
-        for (Path each : List.of(fresh, old)) {
-            new AtomicFile(Files.createDirectories(each).resolve(IDENTITY))
-                    .write(Files.readAllBytes(data.resolve(IDENTITY)));
+        for (Path path : List.of(stagingDirectory, backupDirectory)) {
+            new AtomicFile(Files.createDirectories(path).resolve(IDENTITY))
+                    .write(Files.readAllBytes(dataDirectory.resolve(IDENTITY)));
         }
-        return fresh;
+        return stagingDirectory;
     }
 
     /** Removes the files of a swap that has not begun, or is done. It fails rather than delete an original. */
     void clear() throws IOException {
-        FileTree.delete(fresh);
-        Files.deleteIfExists(old.resolve(IDENTITY));
-        Files.deleteIfExists(old.resolve(IDENTITY + ".tmp"));
-        Files.deleteIfExists(old);
-        Files.deleteIfExists(work);
+        FileTree.delete(stagingDirectory);
+        Files.deleteIfExists(backupDirectory.resolve(IDENTITY));
+        Files.deleteIfExists(backupDirectory.resolve(IDENTITY + ".tmp"));
+        Files.deleteIfExists(backupDirectory);
+        Files.deleteIfExists(workDirectory);
     }
 
     /** The swap, from its beginning or from where it was interrupted. */
     List<Step> steps() {
         return List.of(
-                this::mark,
-                () -> setAside(JOURNAL),
-                () -> move(fresh.resolve(JOURNAL), data.resolve(JOURNAL)),
-                () -> setAside(METADATA),
-                () -> move(fresh.resolve(METADATA), data.resolve(METADATA)),
-                () -> move(old, freeName()),
-                () -> move(fresh.resolve(IDENTITY), data.resolve(IDENTITY)),
+                this::writeMarker,
+                () -> backUpOriginal(JOURNAL),
+                () -> move(stagingDirectory.resolve(JOURNAL), dataDirectory.resolve(JOURNAL)),
+                () -> backUpOriginal(METADATA),
+                () -> move(stagingDirectory.resolve(METADATA), dataDirectory.resolve(METADATA)),
+                () -> move(backupDirectory, unusedBackupPath()),
+                () -> move(stagingDirectory.resolve(IDENTITY), dataDirectory.resolve(IDENTITY)),
                 this::clear);
     }
 
-    private void mark() throws IOException {
-        if (!FileTree.exists(fresh.resolve(IDENTITY))) {
-            throw new IOException("the conversion of " + data + " was interrupted, and " + fresh
+    private void writeMarker() throws IOException {
+        if (!FileTree.exists(stagingDirectory.resolve(IDENTITY))) {
+            throw new IOException("the conversion of " + dataDirectory + " was interrupted, and " + stagingDirectory
                     + " is gone. Put it back, or restore the data directory from a backup");
         }
-        for (Path each : List.of(fresh, work, data)) {
-            AtomicFile.fsyncFolder(each);
+        for (Path path : List.of(stagingDirectory, workDirectory, dataDirectory)) {
+            AtomicFile.fsyncDirectory(path);
         }
-        new AtomicFile(data.resolve(IDENTITY)).write(MARKER);
+        new AtomicFile(dataDirectory.resolve(IDENTITY)).write(MARKER);
     }
 
-    private void setAside(String part) throws IOException {
-        if (FileTree.exists(fresh.resolve(part))) {
-            move(data.resolve(part), old.resolve(part));
+    private void backUpOriginal(String entryName) throws IOException {
+        if (FileTree.exists(stagingDirectory.resolve(entryName))) {
+            move(dataDirectory.resolve(entryName), backupDirectory.resolve(entryName));
         }
     }
 
     /** The original of an earlier conversion may still be there, if the operator went back by copying it. */
-    private Path freeName() throws IOException {
-        Path name = data.resolve(ORIGINAL);
-        for (int number = 2; FileTree.exists(name); number++) {
-            name = data.resolve(ORIGINAL + "." + number);
+    private Path unusedBackupPath() throws IOException {
+        Path candidate = dataDirectory.resolve(ORIGINAL);
+        for (int suffix = 2; FileTree.exists(candidate); suffix++) {
+            candidate = dataDirectory.resolve(ORIGINAL + "." + suffix);
         }
-        return name;
+        return candidate;
     }
 
     private static void move(Path from, Path to) throws IOException {
         if (FileTree.exists(from)) {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-            AtomicFile.fsyncFolder(to.resolve("..").normalize());
-            AtomicFile.fsyncFolder(from.resolve("..").normalize());
+            AtomicFile.fsyncDirectory(to.resolve("..").normalize());
+            AtomicFile.fsyncDirectory(from.resolve("..").normalize());
         }
     }
 }

@@ -26,9 +26,9 @@ public final class StoredVersions {
     private StoredVersions() {}
 
     /** Which parts of a data folder have format 1. */
-    record LegacyData(boolean isJournal, boolean isMetadata) {
-        boolean isAny() {
-            return isJournal || isMetadata;
+    record LegacyData(boolean hasJournal, boolean hasMetadata) {
+        boolean hasAny() {
+            return hasJournal || hasMetadata;
         }
     }
 
@@ -41,41 +41,45 @@ public final class StoredVersions {
      *
      * @throws IOException when this release cannot open the folder as it is
      */
-    public static void requireCurrent(Path data) throws IOException {
-        if (DirectorySwap.isUnfinished(data) || check(data).isAny()) {
-            throw new IOException("the data in " + data + " is that of release 0.1.0. Start the node once without"
-                    + " LEVERET_STANDBY, which converts it: see docs/operating/upgrading.md");
+    public static void requireCurrent(Path dataDirectory) throws IOException {
+        if (DirectorySwap.isUnfinished(dataDirectory) || check(dataDirectory).hasAny()) {
+            throw new IOException(
+                    "the data in " + dataDirectory + " is that of release 0.1.0. Start the node once without"
+                            + " LEVERET_STANDBY, which converts it: see docs/operating/upgrading.md");
         }
     }
 
     /** @throws IOException when the folder has a feature flag or a format that this release does not know */
-    static LegacyData check(Path data) throws IOException {
-        new FeatureFile(data).check();
-        Path metadata = MetadataDirectory.in(data);
-        Path journal = data.resolve(DirectorySwap.JOURNAL);
-        despiteDamage(() -> NodeIdentity.last(data));
-        despiteDamage(() -> MemberFiles.in(data).roster());
-        despiteDamage(() -> ForceBootReport.read(metadata));
-        despiteDamage(() -> ProgressFile.read(data));
-        despiteDamage(() -> new SetAsideStore(data, new SystemClock()).list());
-        DeliveredIdsFile.checkVersion(data);
-        boolean isOldJournal = V1JournalConverter.isIn(journal);
+    static LegacyData check(Path dataDirectory) throws IOException {
+        new FeatureFile(dataDirectory).checkSupported();
+        Path metadata = MetadataDirectory.resolve(dataDirectory);
+        Path journal = dataDirectory.resolve(DirectorySwap.JOURNAL);
+        readIgnoringCorruption(() -> NodeIdentity.readLast(dataDirectory));
+        readIgnoringCorruption(() -> MemberFiles.forDataDirectory(dataDirectory).roster());
+        readIgnoringCorruption(() -> ForceBootReport.read(metadata));
+        readIgnoringCorruption(() -> ProgressFile.read(dataDirectory));
+        readIgnoringCorruption(() -> new SetAsideStore(dataDirectory, new SystemClock()).list());
+        DeliveredIdsFile.checkVersion(dataDirectory);
+        boolean isLegacyJournal = V1JournalConverter.existsIn(journal);
         // Damaged metadata does not tell its format, but the journal beside it does.
-        LegacyData old = new LegacyData(
-                isOldJournal, isOldJournal ? MetadataDirectory.hasLog(metadata) : V1MetadataConverter.isIn(metadata));
-        if (!old.isJournal()) {
+        LegacyData legacy = new LegacyData(
+                isLegacyJournal,
+                isLegacyJournal
+                        ? MetadataDirectory.hasLog(metadata)
+                        : V1MetadataConverter.containsV1Metadata(metadata));
+        if (!legacy.hasJournal()) {
             JournalVersions.check(journal);
         }
-        if (!old.isMetadata()) {
+        if (!legacy.hasMetadata()) {
             MetadataDirectory.checkVersions(metadata);
         }
-        return old;
+        return legacy;
     }
 
     /** Whoever needs a damaged file reports or repairs it. */
-    private static void despiteDamage(ReadOperation reading) throws UnknownFormatException {
+    private static void readIgnoringCorruption(ReadOperation operation) throws UnknownFormatException {
         try {
-            reading.run();
+            operation.run();
         } catch (UnknownFormatException e) {
             throw e;
         } catch (IOException e) {

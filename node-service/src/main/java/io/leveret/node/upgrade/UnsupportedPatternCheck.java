@@ -15,20 +15,20 @@ import java.util.List;
  * these patterns match nothing, and an operator should know. Pure.
  */
 public final class UnsupportedPatternCheck {
-    private final List<String> found = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     private UnsupportedPatternCheck() {}
 
     /** A sentence for each such pattern. */
-    public static List<String> in(DefinitionsImage image) {
-        UnsupportedPatternCheck patterns = new UnsupportedPatternCheck();
+    public static List<String> findWarnings(DefinitionsImage image) {
+        UnsupportedPatternCheck checker = new UnsupportedPatternCheck();
         for (VhostName vhost : image.vhosts().keySet()) {
-            image.policies(vhost).values().forEach(policy -> patterns.check("policy", policy));
-            image.operatorPolicies(vhost).values().forEach(policy -> patterns.check("operator policy", policy));
-            image.permissions(vhost).forEach(patterns::check);
-            image.topicPermissions(vhost).forEach(patterns::check);
+            image.policies(vhost).values().forEach(policy -> checker.check("policy", policy));
+            image.operatorPolicies(vhost).values().forEach(policy -> checker.check("operator policy", policy));
+            image.permissions(vhost).forEach(checker::check);
+            image.topicPermissions(vhost).forEach(checker::check);
         }
-        return patterns.found;
+        return checker.warnings;
     }
 
     private void check(String kind, PolicyDefinition policy) {
@@ -36,21 +36,21 @@ public final class UnsupportedPatternCheck {
     }
 
     private void check(PermissionDefinition permission) {
-        String whose = "permission of user '" + permission.user() + "' in vhost '" + permission.vhost() + "'";
-        check(permission.configure(), "configure " + whose);
-        check(permission.write(), "write " + whose);
-        check(permission.read(), "read " + whose);
+        String description = "permission of user '" + permission.user() + "' in vhost '" + permission.vhost() + "'";
+        check(permission.configure(), "configure " + description);
+        check(permission.write(), "write " + description);
+        check(permission.read(), "read " + description);
     }
 
     private void check(TopicPermissionDefinition topic) {
-        String whose = "permission of user '" + topic.user() + "' for the topics of exchange '" + topic.exchange()
+        String description = "permission of user '" + topic.user() + "' for the topics of exchange '" + topic.exchange()
                 + "' in vhost '" + topic.vhost() + "'";
-        check(TopicPattern.expand(topic.write(), topic.user(), topic.vhost()), "write " + whose);
-        check(TopicPattern.expand(topic.read(), topic.user(), topic.vhost()), "read " + whose);
+        check(TopicPattern.expand(topic.write(), topic.user(), topic.vhost()), "write " + description);
+        check(TopicPattern.expand(topic.read(), topic.user(), topic.vhost()), "read " + description);
     }
 
-    private void check(String pattern, String what) {
+    private void check(String pattern, String description) {
         PolicyValidation.checkPattern(pattern)
-                .ifPresent(fault -> found.add("the " + what + " matches nothing: " + fault));
+                .ifPresent(error -> warnings.add("the " + description + " matches nothing: " + error));
     }
 }

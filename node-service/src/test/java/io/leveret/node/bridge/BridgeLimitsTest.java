@@ -37,7 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(120)
 class BridgeLimitsTest {
     private static final JsonMapper JSON = new JsonMapper();
-    private static final int MESSAGE_BYTES_MAX = 1 << 20;
+    private static final int MAX_MESSAGE_BYTES = 1 << 20;
     private static final Map<String, Object> SMALL = Map.of("x-max-length", 5, "x-overflow", "reject-publish");
 
     @AutoClose
@@ -53,9 +53,9 @@ class BridgeLimitsTest {
     private Channel channel;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        data = folder;
-        node = new ControlFixture(folder, Map.of("LEVERET_MAX_MESSAGE_SIZE", String.valueOf(MESSAGE_BYTES_MAX)));
+    static void start(@TempDir Path directory) throws Exception {
+        data = directory;
+        node = new ControlFixture(directory, Map.of("LEVERET_MAX_MESSAGE_SIZE", String.valueOf(MAX_MESSAGE_BYTES)));
     }
 
     @BeforeEach
@@ -198,7 +198,7 @@ class BridgeLimitsTest {
 
     private void publishLarge(String queue, int count) throws Exception {
         for (int i = 0; i < count; i++) {
-            byte[] body = new byte[MESSAGE_BYTES_MAX];
+            byte[] body = new byte[MAX_MESSAGE_BYTES];
             body[0] = (byte) i;
             channel.basicPublish("", queue, null, body);
         }
@@ -301,12 +301,12 @@ class BridgeLimitsTest {
     @Test
     void aMessageBeyondTheSizeLimitStaysAtItsSourceWithThoseAfterIt() throws Exception {
         queue("from", Map.of(), 1);
-        channel.basicPublish("", "from", null, new byte[MESSAGE_BYTES_MAX]);
-        channel.basicPublish("", "from", null, new byte[MESSAGE_BYTES_MAX + 1]);
+        channel.basicPublish("", "from", null, new byte[MAX_MESSAGE_BYTES]);
+        channel.basicPublish("", "from", null, new byte[MAX_MESSAGE_BYTES + 1]);
         queue("from", Map.of(), 1);
         shovel(remote() + "?frame_max=4096", remote() + "?frame_max=4096", Map.of("dest-queue", "to"));
 
-        awaitBlocked("max_message_size here is " + MESSAGE_BYTES_MAX);
+        awaitBlocked("max_message_size here is " + MAX_MESSAGE_BYTES);
         soon().until(() -> status().path("messages_moved").asInt() == 2);
 
         endBridges();
@@ -387,7 +387,7 @@ class BridgeLimitsTest {
         String last = channel.basicConsume("down", new DefaultConsumer(channel));
         channel.basicConsume("down", false, Map.of("x-priority", -1), new DefaultConsumer(channel));
         AtomicInteger told = new AtomicInteger();
-        QueueHandle queue = node.scope().queues().find(QueueName.of(vhost, "down"));
+        QueueHandle queue = node.context().queues().find(QueueName.of(vhost, "down"));
         queue.demand(told::incrementAndGet).toCompletableFuture().get();
 
         channel.basicCancel(first);

@@ -27,31 +27,31 @@ class DeliveryReceiverTest implements Source.Listener {
     private Path data;
 
     @Override
-    public void taken(SourceMessage message) {
+    public void onMessage(SourceMessage message) {
         taken.add(message);
     }
 
     @Override
-    public void stuck(long tag, String reason) {
+    public void onUndeliverable(long tag, String reason) {
         failures.add(reason);
     }
 
     @Override
-    public void starved(boolean isStarved) {}
+    public void onStarvationChanged(boolean isStarved) {}
 
     @Override
-    public void later(Runnable task) {
+    public void runLater(Runnable task) {
         tasks.add(task);
     }
 
     @Override
-    public void ended(String reason) {
+    public void onFailure(String reason) {
         failures.add(reason);
     }
 
     /** It has memory for one message at a time. */
-    private DeliveryReceiver intake(Path folder) {
-        return new DeliveryReceiver(this, new MessagePool(() -> 8 * BODY_BYTES), new Spool(folder));
+    private DeliveryReceiver intake(Path directory) {
+        return new DeliveryReceiver(this, new MessagePool(() -> 8 * BODY_BYTES), new Spool(directory));
     }
 
     private static Delivery delivery(long tag) {
@@ -64,16 +64,16 @@ class DeliveryReceiverTest implements Source.Listener {
         return body;
     }
 
-    private void deliver(DeliveryReceiver intake, long tag) {
-        BodySink sink = intake.receive(delivery(tag), new byte[2]);
+    private void deliver(DeliveryReceiver deliveryReceiver, long tag) {
+        BodySink sink = deliveryReceiver.receive(delivery(tag), new byte[2]);
         sink.write(body(tag), 0, 1);
         sink.write(body(tag), 1, BODY_BYTES - 1);
         sink.complete();
         runTasks();
     }
 
-    private void acknowledge(DeliveryReceiver intake, long tag) {
-        intake.acknowledge(tag, true);
+    private void acknowledge(DeliveryReceiver deliveryReceiver, long tag) {
+        deliveryReceiver.acknowledge(tag, true);
         runTasks();
     }
 
@@ -85,15 +85,15 @@ class DeliveryReceiverTest implements Source.Listener {
 
     @Test
     void spooledMessagesComeWholeAndInOrderAsMemoryIsFreed() {
-        DeliveryReceiver intake = intake(data);
+        DeliveryReceiver deliveryReceiver = intake(data);
         for (long tag = 1; tag <= 4; tag++) {
-            deliver(intake, tag);
+            deliver(deliveryReceiver, tag);
         }
-        assertThat(intake.spooled()).isEqualTo(3);
+        assertThat(deliveryReceiver.spooledCount()).isEqualTo(3);
 
-        acknowledge(intake, 1);
-        acknowledge(intake, 2);
-        intake.close();
+        acknowledge(deliveryReceiver, 1);
+        acknowledge(deliveryReceiver, 2);
+        deliveryReceiver.close();
 
         assertThat(taken).extracting(SourceMessage::tag).containsExactly(1L, 2L, 3L);
         assertThat(taken).allSatisfy(each -> assertThat(each.message().body()).isEqualTo(body(each.tag())));
@@ -103,12 +103,12 @@ class DeliveryReceiverTest implements Source.Listener {
     @Test
     void withoutDiskSpaceADeliveryWaitsForMemory() {
         // A directory that does not exist has no free space.
-        DeliveryReceiver intake = intake(data.resolve("missing"));
-        deliver(intake, 1);
-        assertThat(intake.receive(delivery(2), new byte[2])).isNull();
+        DeliveryReceiver deliveryReceiver = intake(data.resolve("missing"));
+        deliver(deliveryReceiver, 1);
+        assertThat(deliveryReceiver.receive(delivery(2), new byte[2])).isNull();
 
-        acknowledge(intake, 1);
-        deliver(intake, 2);
+        acknowledge(deliveryReceiver, 1);
+        deliver(deliveryReceiver, 2);
 
         assertThat(taken).extracting(SourceMessage::tag).containsExactly(1L, 2L);
     }
@@ -117,11 +117,11 @@ class DeliveryReceiverTest implements Source.Listener {
     @Test
     void afterADiskErrorNoLaterMessageIsHandedOver() throws Exception {
         Files.createFile(data.resolve("spool"));
-        DeliveryReceiver intake = intake(data);
-        deliver(intake, 1);
-        deliver(intake, 2);
-        acknowledge(intake, 1);
-        deliver(intake, 3);
+        DeliveryReceiver deliveryReceiver = intake(data);
+        deliver(deliveryReceiver, 1);
+        deliver(deliveryReceiver, 2);
+        acknowledge(deliveryReceiver, 1);
+        deliver(deliveryReceiver, 3);
 
         assertThat(taken).extracting(SourceMessage::tag).containsExactly(1L);
         assertThat(failures).singleElement().asString().contains("cannot buffer a message");

@@ -9,7 +9,7 @@ class DemandRuleTest {
     private final DemandRule rule = new DemandRule(10);
 
     private boolean isTaking(long ready, int consumers, boolean hasRoom) {
-        return rule.isTaking(new QueueDemand(ready, consumers, hasRoom));
+        return rule.update(new QueueDemand(ready, consumers, hasRoom));
     }
 
     @Test

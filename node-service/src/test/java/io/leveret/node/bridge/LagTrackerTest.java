@@ -9,9 +9,9 @@ class LagTrackerTest {
 
     private void move(int count) {
         for (int i = 0; i < count; i++) {
-            lag.add();
+            lag.recordReceived();
         }
-        lag.moved(count);
+        lag.recordTransferred(count);
     }
 
     @Test
@@ -27,11 +27,11 @@ class LagTrackerTest {
 
     @Test
     void messagesOnTheirWayAreNotMoved() {
-        lag.add();
-        assertThat(lag.underWay()).isEqualTo(1);
+        lag.recordReceived();
+        assertThat(lag.inFlightCount()).isEqualTo(1);
         assertThat(lag.sample(1_000, 0)).isZero();
         assertThat(lag.sample(2_000, 0)).isZero();
-        lag.moved(1);
+        lag.recordTransferred(1);
         assertThat(lag.sample(3_000, 0)).isEqualTo(2_000);
     }
 

@@ -19,7 +19,7 @@ class TransferTest {
     /** Tags that the source still has. */
     private final TreeSet<Long> held = new TreeSet<>();
 
-    private final Transfer.Actions ends = new Transfer.Actions() {
+    private final Transfer.Actions actions = new Transfer.Actions() {
         @Override
         public boolean isWritable() {
             return true;
@@ -42,7 +42,7 @@ class TransferTest {
     };
 
     private Transfer transfer(AckMode mode, long left) {
-        return new Transfer(mode, left, ends);
+        return new Transfer(mode, left, actions);
     }
 
     private static Message message(long number) {
@@ -51,7 +51,7 @@ class TransferTest {
 
     private void take(Transfer transfer, long tag) {
         held.add(tag);
-        transfer.taken(new SourceMessage(tag, message(tag), false));
+        transfer.onMessage(new SourceMessage(tag, message(tag), false));
     }
 
     /** A message leaves its source only when the target has it, in whatever order confirms come. */
@@ -61,7 +61,7 @@ class TransferTest {
             published.clear();
             held.clear();
             Random random = new Random(seed);
-            Transfer transfer = transfer(AckMode.ON_CONFIRM, SourceSettings.FOREVER);
+            Transfer transfer = transfer(AckMode.ON_CONFIRM, SourceSettings.UNLIMITED);
             TreeSet<Long> unconfirmed = new TreeSet<>();
             long taken = 0;
             boolean isBlocked = false;
@@ -71,13 +71,13 @@ class TransferTest {
                     take(transfer, ++taken);
                 } else if (choice < 6) {
                     isBlocked = !isBlocked;
-                    transfer.blocked(isBlocked);
+                    transfer.setBlocked(isBlocked);
                 } else if (!unconfirmed.isEmpty()) {
                     long number = new ArrayList<>(unconfirmed).get(random.nextInt(unconfirmed.size()));
                     boolean isMultiple = random.nextBoolean();
                     List<Long> tags = List.copyOf(unconfirmed.subSet(isMultiple ? 0 : number, true, number, true));
                     tags.forEach(unconfirmed::remove);
-                    assertThat(transfer.confirmed(tags)).isEqualTo(tags.size());
+                    assertThat(transfer.onConfirmed(tags)).isEqualTo(tags.size());
                 }
                 for (long each = unconfirmed.isEmpty() ? 1 : unconfirmed.last() + 1; each <= published.size(); each++) {
                     if (held.contains(each)) {
@@ -96,10 +96,10 @@ class TransferTest {
     @ParameterizedTest
     @EnumSource(names = {"ON_PUBLISH", "NO_ACK"})
     void otherModesDoNotWaitForConfirms(AckMode mode) {
-        Transfer transfer = transfer(mode, SourceSettings.FOREVER);
+        Transfer transfer = transfer(mode, SourceSettings.UNLIMITED);
         take(transfer, 1);
         assertThat(held).isEmpty();
-        transfer.blocked(true);
+        transfer.setBlocked(true);
         take(transfer, 2);
         assertThat(published).hasSize(1);
         assertThat(held).containsExactly(2L);
@@ -112,9 +112,9 @@ class TransferTest {
         take(transfer, 2);
         take(transfer, 3);
         assertThat(published).hasSize(2);
-        transfer.confirmed(List.of(1L));
+        transfer.onConfirmed(List.of(1L));
         assertThat(transfer.isComplete()).isFalse();
-        transfer.confirmed(List.of(2L));
+        transfer.onConfirmed(List.of(2L));
         assertThat(transfer.isComplete()).isTrue();
         assertThat(held).containsExactly(3L);
     }
@@ -125,17 +125,17 @@ class TransferTest {
         for (long tag = 1; tag <= 3; tag++) {
             take(transfer, tag);
         }
-        assertThat(transfer.refused(List.of(2L))).isTrue();
-        assertThat(transfer.refused(List.of(1L))).as("a retry is due already").isFalse();
-        transfer.confirmed(List.of(3L));
+        assertThat(transfer.onRefused(List.of(2L))).isTrue();
+        assertThat(transfer.onRefused(List.of(1L))).as("a retry is due already").isFalse();
+        transfer.onConfirmed(List.of(3L));
         assertThat(held).containsExactly(1L, 2L);
         assertThat(transfer.isComplete()).isFalse();
 
         published.clear();
         transfer.retry();
         assertThat(published).extracting(SourceMessage::tag).containsExactly(1L);
-        transfer.confirmed(List.of(1L));
-        transfer.confirmed(List.of(2L));
+        transfer.onConfirmed(List.of(1L));
+        transfer.onConfirmed(List.of(2L));
 
         assertThat(published).hasSize(2).allMatch(SourceMessage::isRedelivered);
         assertThat(held).isEmpty();
@@ -144,16 +144,16 @@ class TransferTest {
 
     @Test
     void noMessagePassesOneThatCannotBeTaken() {
-        Transfer transfer = transfer(AckMode.ON_CONFIRM, SourceSettings.FOREVER);
+        Transfer transfer = transfer(AckMode.ON_CONFIRM, SourceSettings.UNLIMITED);
         take(transfer, 1);
         held.add(2L);
-        transfer.stuck(2);
+        transfer.onUndeliverable(2);
         take(transfer, 3);
-        transfer.confirmed(List.of(1L));
+        transfer.onConfirmed(List.of(1L));
 
         assertThat(published).hasSize(1);
         assertThat(held).containsExactly(2L, 3L);
-        assertThat(transfer.held()).isEqualTo(2);
+        assertThat(transfer.unackedCount()).isEqualTo(2);
     }
 
     @Test

@@ -64,7 +64,7 @@ class UpstreamBindingSyncTest {
         }
 
         @Override
-        public String declareOwnQueue(Map<String, Object> arguments) {
+        public String declareExclusiveQueue(Map<String, Object> arguments) {
             throw new AssertionError("a copy needs a queue that stays");
         }
 

@@ -11,7 +11,7 @@ class AcceptLimitTest {
 
     private EmbeddedChannel accept() {
         EmbeddedChannel socket = new EmbeddedChannel();
-        limit.accepted(socket);
+        limit.onAccepted(socket);
         return socket;
     }
 
@@ -33,7 +33,7 @@ class AcceptLimitTest {
 
     @Test
     void fileDescriptorsAreReserved() {
-        assertThat(AcceptLimit.socketsMax(1_048_576)).isEqualTo(1_047_552);
-        assertThat(AcceptLimit.socketsMax(1_024)).isEqualTo(512);
+        assertThat(AcceptLimit.maxSockets(1_048_576)).isEqualTo(1_047_552);
+        assertThat(AcceptLimit.maxSockets(1_024)).isEqualTo(512);
     }
 }

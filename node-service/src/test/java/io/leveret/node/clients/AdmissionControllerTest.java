@@ -63,7 +63,7 @@ class AdmissionControllerTest {
 
     private int open() {
         return nodes.stream()
-                .mapToInt(each -> each.usage(USER, VHOST).ofVhost().open())
+                .mapToInt(each -> each.usage(USER, VHOST).vhostConnections().open())
                 .sum();
     }
 
@@ -79,13 +79,13 @@ class AdmissionControllerTest {
 
     @Test
     void concurrentConnectionsNeverExceedALimit() {
-        build(ServerLimits.usual(Long.MAX_VALUE));
+        build(ServerLimits.defaults(Long.MAX_VALUE));
         limitVhost(5);
         for (long seed = 1; seed <= 200; seed++) {
             random = new Random(seed);
             List<AdmissionController.Permit> permits = new ArrayList<>();
             for (int i = 0; i < 30; i++) {
-                permits.add(nodes.get(random.nextInt(NODES)).connection(USER, VHOST, Map.of(), time));
+                permits.add(nodes.get(random.nextInt(NODES)).requestConnection(USER, VHOST, Map.of(), time));
                 for (int millis = random.nextInt(6); millis > 0; millis--) {
                     time.advanceMillis(1);
                     assertThat(open()).as("seed %d", seed).isLessThanOrEqualTo(5);
@@ -105,13 +105,13 @@ class AdmissionControllerTest {
 
     @Test
     void concurrentConnectionsUpToTheLimitAreAllAccepted() {
-        build(ServerLimits.usual(Long.MAX_VALUE));
+        build(ServerLimits.defaults(Long.MAX_VALUE));
         limitVhost(5);
         for (long seed = 1; seed <= 200; seed++) {
             random = new Random(seed);
             List<AdmissionController.Permit> permits = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
-                permits.add(nodes.get(random.nextInt(NODES)).connection(USER, VHOST, Map.of(), time));
+                permits.add(nodes.get(random.nextInt(NODES)).requestConnection(USER, VHOST, Map.of(), time));
             }
             time.advanceMillis(10_000);
             assertThat(open()).as("seed %d", seed).isEqualTo(5);
@@ -121,27 +121,27 @@ class AdmissionControllerTest {
 
     @Test
     void eachLimitHasItsOwnErrorTextAndIsFreedByARelease() {
-        build(ServerLimits.usual(Long.MAX_VALUE));
+        build(ServerLimits.defaults(Long.MAX_VALUE));
         limitVhost(1);
-        AdmissionController.Permit first = nodes.get(0).connection(USER, VHOST, Map.of(), time);
+        AdmissionController.Permit first = nodes.get(0).requestConnection(USER, VHOST, Map.of(), time);
         assertThat(decision(first)).isNull();
-        assertThat(decision(nodes.get(1).connection(USER, VHOST, Map.of(), time)))
+        assertThat(decision(nodes.get(1).requestConnection(USER, VHOST, Map.of(), time)))
                 .isEqualTo("access to vhost '/' refused for user 'guest': connection limit (1) is reached");
         first.release();
         first.release();
-        assertThat(decision(nodes.get(1).connection(USER, VHOST, Map.of(), time)))
+        assertThat(decision(nodes.get(1).requestConnection(USER, VHOST, Map.of(), time)))
                 .isNull();
         limitVhost(0);
-        assertThat(decision(nodes.get(2).connection(USER, VHOST, Map.of(), time)))
+        assertThat(decision(nodes.get(2).requestConnection(USER, VHOST, Map.of(), time)))
                 .isEqualTo("access to vhost '/' refused for user 'guest': connection limit (0) is reached");
         limitVhost(-1);
         definitions.agree(new DefinitionChange.SetUserLimit(USER, "max-connections", 1L));
-        assertThat(decision(nodes.get(2).connection(USER, VHOST, Map.of(), time)))
+        assertThat(decision(nodes.get(2).requestConnection(USER, VHOST, Map.of(), time)))
                 .isEqualTo("connection refused for user 'guest': user connection limit (1) is reached");
         definitions.agree(new DefinitionChange.SetUserLimit(USER, "max-channels", 2L));
-        assertThat(decision(nodes.get(0).channel(USER, VHOST, time))).isNull();
-        assertThat(decision(nodes.get(1).channel(USER, VHOST, time))).isNull();
-        assertThat(decision(nodes.get(2).channel(USER, VHOST, time)))
+        assertThat(decision(nodes.get(0).requestChannel(USER, VHOST, time))).isNull();
+        assertThat(decision(nodes.get(1).requestChannel(USER, VHOST, time))).isNull();
+        assertThat(decision(nodes.get(2).requestChannel(USER, VHOST, time)))
                 .isEqualTo(
                         "number of channels opened for user 'guest' has reached the maximum allowed user limit of (2)");
     }
@@ -149,48 +149,50 @@ class AdmissionControllerTest {
     @Test
     void limitsOfANodeCountOnlyItsOwnConnections() {
         build(new ServerLimits(1, 1, 1, Long.MAX_VALUE));
-        assertThat(decision(nodes.get(0).connection(USER, VHOST, Map.of(), time)))
+        assertThat(decision(nodes.get(0).requestConnection(USER, VHOST, Map.of(), time)))
                 .isNull();
-        assertThat(decision(nodes.get(1).connection(USER, VHOST, Map.of(), time)))
+        assertThat(decision(nodes.get(1).requestConnection(USER, VHOST, Map.of(), time)))
                 .isNull();
-        assertThat(decision(nodes.get(0).connection(USER, VHOST, Map.of(), time)))
+        assertThat(decision(nodes.get(0).requestConnection(USER, VHOST, Map.of(), time)))
                 .isEqualTo("connection refused: node connection limit (1) is reached");
-        assertThat(decision(nodes.get(0).channel(USER, VHOST, time))).isNull();
-        assertThat(decision(nodes.get(0).channel(USER, VHOST, time)))
+        assertThat(decision(nodes.get(0).requestChannel(USER, VHOST, time))).isNull();
+        assertThat(decision(nodes.get(0).requestChannel(USER, VHOST, time)))
                 .isEqualTo("number of channels opened on this node has reached the maximum allowed limit of (1)");
     }
 
     @Test
     void withoutALimitNoOtherNodeIsAsked() {
-        build(ServerLimits.usual(Long.MAX_VALUE));
-        AdmissionController.Permit permit = nodes.get(0).connection(USER, VHOST, Map.of(), time);
+        build(ServerLimits.defaults(Long.MAX_VALUE));
+        AdmissionController.Permit permit = nodes.get(0).requestConnection(USER, VHOST, Map.of(), time);
         assertThat(permit.decision().toCompletableFuture()).isCompletedWithValue(null);
     }
 
     @Test
     void clientsGetOnlyWhatDefinitionsLeave() {
-        build(ServerLimits.usual(8 << 20));
+        build(ServerLimits.defaults(8 << 20));
         AdmissionController node = nodes.get(0);
         node.limitHeap(() -> 1 << 20);
         Map<String, String> large = Map.of("a", "x".repeat(600 << 10));
 
-        assertThat(decision(node.consumer(USER, VHOST, large, time))).isNull();
-        assertThat(decision(node.consumer(USER, VHOST, large, time)))
+        assertThat(decision(node.requestConsumer(USER, VHOST, large, time))).isNull();
+        assertThat(decision(node.requestConsumer(USER, VHOST, large, time)))
                 .contains("1 MiB, the heap that its definitions leave");
         assertThat(node.heapBytes()).isBetween(600L << 10, 610L << 10);
     }
 
     @Test
     void connectionsChannelsAndConsumersShareHalfOfTheHeap() {
-        build(ServerLimits.usual(2 << 20));
+        build(ServerLimits.defaults(2 << 20));
         AdmissionController node = nodes.get(0);
-        AdmissionController.Permit large = node.consumer(USER, VHOST, Map.of("a", "x".repeat(1020 << 10)), time);
+        AdmissionController.Permit large = node.requestConsumer(USER, VHOST, Map.of("a", "x".repeat(1020 << 10)), time);
         assertThat(decision(large)).isNull();
 
-        assertThat(decision(node.connection(USER, VHOST, Map.of(), time))).contains("limit of 1 MiB");
-        assertThat(decision(node.channel(USER, VHOST, time))).contains("limit of 1 MiB");
+        assertThat(decision(node.requestConnection(USER, VHOST, Map.of(), time)))
+                .contains("limit of 1 MiB");
+        assertThat(decision(node.requestChannel(USER, VHOST, time))).contains("limit of 1 MiB");
         large.release();
 
-        assertThat(decision(node.connection(USER, VHOST, Map.of(), time))).isNull();
+        assertThat(decision(node.requestConnection(USER, VHOST, Map.of(), time)))
+                .isNull();
     }
 }

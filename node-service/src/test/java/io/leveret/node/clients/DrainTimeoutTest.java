@@ -27,7 +27,7 @@ class DrainTimeoutTest {
     @Test
     void expiresOnlyAfterTheLastPublish() {
         for (int i = 0; i < 10; i++) {
-            reading.published();
+            reading.onPublished();
             loop.advanceMillis(4_000);
         }
         assertThat(events).isEmpty();
@@ -50,16 +50,16 @@ class DrainTimeoutTest {
 
     @Test
     void aPublishThatWaitsForTheWindowKeepsAClosingConnectionUntilItIsNotified() {
-        Charge charge = window.add((int) PublishWindow.BYTES_MAX);
-        reading.published();
+        Charge charge = window.add((int) PublishWindow.MAX_BYTES);
+        reading.onPublished();
         Runnable listener = () -> events.add("opened");
         reading.addWindowListener(listener);
-        reading.closing();
+        reading.onClosing();
         loop.advanceMillis(60_000);
         assertThat(reading.hasPausedInput(false)).isTrue();
 
         window.remove(charge);
-        reading.answered();
+        reading.onWindowReleased();
         reading.removeWindowListener(listener);
 
         assertThat(events).containsExactly("opened");

@@ -45,12 +45,12 @@ class IncomingBodiesTest {
                 }
 
                 @Override
-                public void bodyGranted() {
+                public void onBodyGranted() {
                     heard.add(name + " granted");
                 }
 
                 @Override
-                public void bodyRefused() {
+                public void onBodyRefused() {
                     heard.add(name + " refused");
                 }
             });
@@ -61,7 +61,7 @@ class IncomingBodiesTest {
 
         void abandon(IncomingBodies.Reservation reservation) {
             reservation.release();
-            window.settle();
+            window.syncWithPool();
             loop.runAll();
         }
     }
@@ -71,7 +71,7 @@ class IncomingBodiesTest {
         List<MessagePool.Share> shares = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             shares.add(pool.share(MessagePool.Use.PUBLISHES));
-            shares.get(i).take(i == 0 ? 12 * MIB : MIB);
+            shares.get(i).forceAcquire(i == 0 ? 12 * MIB : MIB);
         }
         return shares;
     }
@@ -158,7 +158,7 @@ class IncomingBodiesTest {
 
     @Test
     void aSlowClientThatCannotMoveAsideHasADeadline() {
-        pool.share(MessagePool.Use.STALLED).take(32 * MIB);
+        pool.share(MessagePool.Use.STALLED).forceAcquire(32 * MIB);
         IncomingBodies.Reservation body = new Connection().announce("slow", 16 * MIB);
         new Connection().announce("waiting", 16 * MIB);
 
@@ -253,7 +253,7 @@ class IncomingBodiesTest {
     void interleavedBodiesNeverWaitForEachOther() {
         List<MessagePool.Share> others = crowd();
         Connection connection = new Connection();
-        for (int i = 0; i < IncomingBodies.USUAL_BYTES_MAX / MIB; i++) {
+        for (int i = 0; i < IncomingBodies.MAX_REGULAR_TOTAL_BYTES / MIB; i++) {
             connection.announce("usual", MIB);
         }
         connection.announce("one more", MIB);
@@ -284,7 +284,7 @@ class IncomingBodiesTest {
     @Test
     void aGrantThatComesTooLateIsReturned() {
         MessagePool.Share other = pool.share(MessagePool.Use.PUBLISHES);
-        other.take(HUGE);
+        other.forceAcquire(HUGE);
         Connection connection = new Connection();
         IncomingBodies.Reservation body = connection.announce("late", HUGE);
 

@@ -34,8 +34,8 @@ class LoginDelayTest {
     }
 
     private void fail(LoginDelay held, long usualNanos) {
-        throttle.failed("u", InetAddress.getLoopbackAddress(), loop.nanoTime());
-        held.holdLogin("u", usualNanos, () -> seen.add("answered"), () -> seen.add("closed at once"));
+        throttle.recordFailure("u", InetAddress.getLoopbackAddress(), loop.nanoTime());
+        held.delayLoginFailure("u", usualNanos, () -> seen.add("answered"), () -> seen.add("closed at once"));
     }
 
     @Test
@@ -57,38 +57,38 @@ class LoginDelayTest {
             int before = seen.size();
             fail(held, 0);
             assertThat(loop.advanceUntil(() -> seen.size() > before, 60_000)).isTrue();
-            held.forget();
+            held.cancel();
             answers++;
         }
         // One failure is forgiven every three seconds, which limits the rate in the long run.
         assertThat(answers).isLessThan(20 + 10 * 60 / 3 + 20);
-        assertThat(throttle.held()).isZero();
+        assertThat(throttle.delayedCount()).isZero();
     }
 
     @Test
     void concurrentDelayedAnswersAreBounded() {
         List<LoginDelay> all = new ArrayList<>();
-        for (int i = 0; i < LoginThrottle.HELD_PER_ADDRESS_MAX + 10; i++) {
+        for (int i = 0; i < LoginThrottle.MAX_DELAYED_PER_ADDRESS + 10; i++) {
             LoginDelay held = answer();
             all.add(held);
             fail(held, USUAL);
         }
         assertThat(seen).containsOnly("closed at once").hasSize(10);
-        assertThat(throttle.held()).isEqualTo(LoginThrottle.HELD_PER_ADDRESS_MAX);
-        runTo(USUAL + LoginThrottle.EXTRA_NANOS_MAX + 1_000);
-        assertThat(seen).hasSize(LoginThrottle.HELD_PER_ADDRESS_MAX + 10);
-        all.forEach(LoginDelay::forget);
-        all.forEach(LoginDelay::forget);
-        assertThat(throttle.held()).isZero();
+        assertThat(throttle.delayedCount()).isEqualTo(LoginThrottle.MAX_DELAYED_PER_ADDRESS);
+        runTo(USUAL + LoginThrottle.MAX_EXTRA_DELAY_NANOS + 1_000);
+        assertThat(seen).hasSize(LoginThrottle.MAX_DELAYED_PER_ADDRESS + 10);
+        all.forEach(LoginDelay::cancel);
+        all.forEach(LoginDelay::cancel);
+        assertThat(throttle.delayedCount()).isZero();
     }
 
     @Test
     void aClientThatDisconnectsFreesItsPlaceAndGetsNoAnswer() {
         LoginDelay held = answer();
         fail(held, USUAL);
-        held.forget();
+        held.cancel();
         runTo(2 * USUAL);
         assertThat(seen).isEmpty();
-        assertThat(throttle.held()).isZero();
+        assertThat(throttle.delayedCount()).isZero();
     }
 }

@@ -16,7 +16,7 @@ class ReadCoalescingPolicyTest {
     private int run(long perSecond, long inPause, int readBytes) {
         int reads = 0;
         for (long end = now + 10 * SECOND; now < end; reads++) {
-            boolean isPaused = coalescing.pausesAfter(now, publishes, readBytes);
+            boolean isPaused = coalescing.recordRead(now, publishes, readBytes);
             pauses += isPaused ? 1 : 0;
             now += isPaused ? ReadCoalescingPolicy.PAUSE_NANOS : SECOND / perSecond;
             publishes += isPaused ? inPause : 1;

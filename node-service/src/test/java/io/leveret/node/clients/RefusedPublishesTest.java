@@ -19,11 +19,11 @@ class RefusedPublishesTest extends WholeNodesTest {
     void aHealthyTargetGetsEveryDeadLetterWhileTheirMemoryIsFull() throws Exception {
         Node node = new Node("a", Map.of());
         atOnce(NodeProcess::startBroker, node);
-        MessagePool pool = node.process.scope().memory();
+        MessagePool pool = node.process.context().memory();
         try (Connection connection = node.connect();
                 MessagePool.Share others = pool.share(MessagePool.Use.DEAD_LETTERS)) {
-            others.take(pool.limit(MessagePool.Use.DEAD_LETTERS)); // the overdraft
-            others.take(pool.limit(MessagePool.Use.DEAD_LETTERS));
+            others.forceAcquire(pool.limit(MessagePool.Use.DEAD_LETTERS)); // the overdraft
+            others.forceAcquire(pool.limit(MessagePool.Use.DEAD_LETTERS));
             Channel channel = connection.createChannel();
             channel.queueDeclare("target", true, false, false, null);
             channel.queueBind("target", "amq.fanout", "");

@@ -22,7 +22,7 @@ class SlowClientMonitorTest {
     private final SlowClientMonitor watch = new SlowClientMonitor(
             new SlowClientMonitor.OutputCounters() {
                 @Override
-                public long takenBytes() {
+                public long acceptedBytes() {
                     return taken;
                 }
 
@@ -38,16 +38,16 @@ class SlowClientMonitorTest {
     private void step(long more, long read) {
         sent += more;
         taken += read;
-        watch.flushed();
+        watch.onFlushed();
     }
 
     @Test
     void aClientThatDoesNotReadIsPausedAndLaterDisconnected() {
-        step(SlowClientMonitor.UNREAD_BYTES_MAX, 0);
+        step(SlowClientMonitor.MAX_UNREAD_BYTES, 0);
         assertThat(reading.isReading()).isTrue();
         step(1, 0);
         assertThat(reading.isReading()).isFalse();
-        loop.advanceMillis(TimeUnit.SECONDS.toMillis(SlowClientMonitor.SILENT_SECONDS_MAX) - 1);
+        loop.advanceMillis(TimeUnit.SECONDS.toMillis(SlowClientMonitor.MAX_STALL_SECONDS) - 1);
         assertThat(givenUp).hasValue(0);
         loop.advanceMillis(2);
         assertThat(givenUp).hasValue(1);
@@ -56,7 +56,7 @@ class SlowClientMonitorTest {
     @Test
     void aClientThatLeavesAFewBytesUnreadIsDisconnectedToo() {
         step(1000, 999);
-        loop.advanceMillis(TimeUnit.SECONDS.toMillis(SlowClientMonitor.SILENT_SECONDS_MAX));
+        loop.advanceMillis(TimeUnit.SECONDS.toMillis(SlowClientMonitor.MAX_STALL_SECONDS));
         assertThat(givenUp).hasValue(1);
     }
 
@@ -64,22 +64,22 @@ class SlowClientMonitorTest {
     void aClientThatHasReadEverythingMayBeIdle() {
         step(1000, 0);
         taken = sent;
-        loop.advanceMillis(TimeUnit.SECONDS.toMillis(10L * SlowClientMonitor.SILENT_SECONDS_MAX));
+        loop.advanceMillis(TimeUnit.SECONDS.toMillis(10L * SlowClientMonitor.MAX_STALL_SECONDS));
         assertThat(givenUp).hasValue(0);
     }
 
     @Test
     void aSlowClientIsPausedAndResumed() {
-        step(SlowClientMonitor.UNREAD_BYTES_MAX + 1000, 0);
+        step(SlowClientMonitor.MAX_UNREAD_BYTES + 1000, 0);
         for (int minute = 0; minute < 10; minute++) {
             step(0, 1);
-            loop.advanceMillis(TimeUnit.SECONDS.toMillis(SlowClientMonitor.SILENT_SECONDS_MAX));
+            loop.advanceMillis(TimeUnit.SECONDS.toMillis(SlowClientMonitor.MAX_STALL_SECONDS));
         }
         assertThat(reading.isReading()).isFalse();
-        step(0, SlowClientMonitor.UNREAD_BYTES_MAX / 2 + 1000);
+        step(0, SlowClientMonitor.MAX_UNREAD_BYTES / 2 + 1000);
         assertThat(reading.isReading()).isTrue();
         taken = sent;
-        loop.advanceMillis(TimeUnit.SECONDS.toMillis(10L * SlowClientMonitor.SILENT_SECONDS_MAX));
+        loop.advanceMillis(TimeUnit.SECONDS.toMillis(10L * SlowClientMonitor.MAX_STALL_SECONDS));
         assertThat(givenUp).hasValue(0);
     }
 }

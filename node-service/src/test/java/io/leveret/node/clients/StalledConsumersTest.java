@@ -67,7 +67,7 @@ class StalledConsumersTest extends WholeNodesTest {
             consume(bystander, "bystander", bodies, passed);
             await().until(() -> passed.get() == messages);
             Node consumerNode = node;
-            await().until(() -> consumerNode.process.scope().memory().bytes() <= 32 << 20);
+            await().until(() -> consumerNode.process.context().memory().bytes() <= 32 << 20);
             if (messages == 1) {
                 await().until(() -> spooledFiles(consumerNode) > 0);
             }
@@ -80,7 +80,7 @@ class StalledConsumersTest extends WholeNodesTest {
             stalled.forEach(Connection::abort);
         }
         await().until(() ->
-                nodes.stream().allMatch(each -> each.process.scope().memory().bytes() == 0));
+                nodes.stream().allMatch(each -> each.process.context().memory().bytes() == 0));
     }
 
     private static int spooledFiles(Node node) {

@@ -40,17 +40,17 @@ class AccessSettingsTest {
         environment.put("LEVERET_TLS_KEY", "/etc/server.key");
         TlsSettings plain = NodeConfig.fromEnvironment(environment).tls();
         assertThat(plain.listeners()).extracting(InetSocketAddress::getPort).containsExactly(5671);
-        assertThat(plain.clientCertificates()).isEqualTo(ClientCertificates.NOT_ASKED);
+        assertThat(plain.clientCertificates()).isEqualTo(ClientCertificates.NONE);
         assertThat(plain.files().certificate()).hasToString("/etc/server.pem");
         environment.put("LEVERET_TLS_CA", "/etc/ca.pem");
         environment.put("LEVERET_TLS_VERIFY_PEER", "true");
         environment.put("LEVERET_TLS_LOGIN_FROM", "common_name");
         TlsSettings verified = NodeConfig.fromEnvironment(environment).tls();
-        assertThat(verified.clientCertificates()).isEqualTo(ClientCertificates.WANTED);
+        assertThat(verified.clientCertificates()).isEqualTo(ClientCertificates.OPTIONAL);
         assertThat(verified.loginFrom()).isEqualTo(UserNameSource.COMMON_NAME);
         environment.put("LEVERET_TLS_FAIL_IF_NO_PEER_CERT", "true");
         assertThat(NodeConfig.fromEnvironment(environment).tls().clientCertificates())
-                .isEqualTo(ClientCertificates.NEEDED);
+                .isEqualTo(ClientCertificates.REQUIRED);
     }
 
     @ParameterizedTest

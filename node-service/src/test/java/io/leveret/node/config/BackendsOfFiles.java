@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /** Opens a backend from RabbitMQ's files, as a node does. */
-public record BackendsOfFiles(Path folder, Map<String, String> variables, LongSupplier clock) {
+public record BackendsOfFiles(Path directory, Map<String, String> variables, LongSupplier clock) {
     public AuthBackend open(String name, String conf, String advanced) throws IOException {
-        Files.writeString(folder.resolve("rabbitmq.conf"), conf);
+        Files.writeString(directory.resolve("rabbitmq.conf"), conf);
         Files.writeString(
-                folder.resolve("advanced.config"), "[{rabbitmq_auth_backend_" + name + ", [" + advanced + "]}].");
+                directory.resolve("advanced.config"), "[{rabbitmq_auth_backend_" + name + ", [" + advanced + "]}].");
         Map<String, String> environment = new HashMap<>(variables);
-        environment.put("LEVERET_CONFIG_DIR", folder.toString());
+        environment.put("LEVERET_CONFIG_DIR", directory.toString());
         environment.put("LEVERET_AUTH_BACKENDS", name);
         return AuthSettings.read(new EnvironmentSettings(
                         RabbitMqSettings.read(environment, "mq1").environment()))

@@ -64,7 +64,7 @@ class LdapLoginTest {
             {other_bind, {<<"uid=service,o=test">>, <<"service-secret">>}}""";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final int port = FreePorts.choose(1).get(0);
     private final List<AutoCloseable> opened = new ArrayList<>();
@@ -138,10 +138,10 @@ class LdapLoginTest {
 
     private Map<String, String> variables(String conf, String terms) throws IOException {
         Files.writeString(
-                folder.resolve("rabbitmq.conf"),
+                directory.resolve("rabbitmq.conf"),
                 "auth_ldap.servers.1 = 127.0.0.1\nauth_ldap.timeout = 60000\nauth_ldap.port = " + port + "\n" + conf);
-        Files.writeString(folder.resolve("advanced.config"), "[{rabbitmq_auth_backend_ldap, [" + terms + "]}].");
-        return RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", folder.toString()), "localhost")
+        Files.writeString(directory.resolve("advanced.config"), "[{rabbitmq_auth_backend_ldap, [" + terms + "]}].");
+        return RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", directory.toString()), "localhost")
                 .environment();
     }
 
@@ -185,7 +185,8 @@ class LdapLoginTest {
     }
 
     private boolean enters(Account account) {
-        return result(backend.rights(account).ask(AccessCheck.vhost(new VhostName("/"), ""), notes::add));
+        return result(
+                backend.authorizerFor(account).checkRemotely(AccessCheck.vhost(new VhostName("/"), ""), notes::add));
     }
 
     @Test
@@ -474,7 +475,7 @@ class LdapLoginTest {
         tls.init(own.toKeyManagerFactory().getKeyManagers(), null, null);
         InetAddress loopback = InetAddress.getByName("127.0.0.1");
         String lines =
-                ("; " + options).replace("; ", "\nauth_ldap.ssl_options.").replace("$", folder.toString());
+                ("; " + options).replace("; ", "\nauth_ldap.ssl_options.").replace("$", directory.toString());
 
         for (String mode : List.of("use_ssl", "use_starttls")) {
             Server server = new Server(
@@ -499,7 +500,7 @@ class LdapLoginTest {
                 .subject("CN=" + name)
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
-        Files.writeString(folder.resolve(name + ".pem"), authority.getCertificatePEM());
+        Files.writeString(directory.resolve(name + ".pem"), authority.getCertificatePEM());
         return authority;
     }
 
@@ -539,7 +540,7 @@ class LdapLoginTest {
                 variables("auth_ldap.ssl_options.password = hare", SERVICE.replace("-secret", "-hare"));
 
         assertThat(variables.values()).contains("hare", "service-hare");
-        assertThat(SettingsRedactor.variables(variables).toString())
+        assertThat(SettingsRedactor.redactVariables(variables).toString())
                 .contains("uid=service")
                 .doesNotContain("hare");
     }

@@ -65,7 +65,7 @@ class NodeConfigTest {
     void theConsumerTimeoutReachesTheAmqpServer() throws IOException {
         NodeConfig config =
                 NodeConfig.fromEnvironment(Map.of("LEVERET_SECRET", SECRET, "LEVERET_CONSUMER_TIMEOUT_SECONDS", "20"));
-        NodeIdentity identity = NodeIdentity.raise(files, new SecureRandomness(), new SystemClock());
+        NodeIdentity identity = NodeIdentity.incrementBoot(files, new SecureRandomness(), new SystemClock());
         try (WorkerPool handshakes = new WorkerPool("tls", 1, 1)) {
             AmqpServerConfig amqp =
                     ComponentSettings.of(config, files, "1", null).amqp(identity, handshakes);
@@ -132,7 +132,7 @@ class NodeConfigTest {
                 "LEVERET_DEFAULT_PERMISSION_WRITE", "^orders"));
 
         List<DefinitionChange> changes =
-                config.firstStart().form(null, new SecureRandomness()).changes();
+                config.bootstrap().formCommand(null, new SecureRandomness()).changes();
 
         assertThat(changes)
                 .filteredOn(DefinitionChange.PutVhost.class::isInstance)
@@ -155,19 +155,20 @@ class NodeConfigTest {
     @Test
     void definitionsWithUsersTakeThePlaceOfTheDefaultUser() {
         BootstrapSettings first =
-                NodeConfig.fromEnvironment(Map.of("LEVERET_SECRET", SECRET)).firstStart();
+                NodeConfig.fromEnvironment(Map.of("LEVERET_SECRET", SECRET)).bootstrap();
 
-        assertThat(first.form(loaded("{'users': [{}]}"), new SecureRandomness()).changes())
+        assertThat(first.formCommand(loaded("{'users': [{}]}"), new SecureRandomness())
+                        .changes())
                 .hasAtLeastOneElementOfType(DefinitionChange.PutVhost.class)
                 .doesNotHaveAnyElementsOfTypes(DefinitionChange.PutUser.class, DefinitionChange.PutPermission.class);
-        assertThat(first.form(loaded("{'users': [{}], 'vhosts': [{'name': 'other'}]}"), new SecureRandomness())
+        assertThat(first.formCommand(loaded("{'users': [{}], 'vhosts': [{'name': 'other'}]}"), new SecureRandomness())
                         .changes())
                 .doesNotHaveAnyElementsOfTypes(DefinitionChange.PutVhost.class);
     }
 
     @Test
-    void theSecretIsReadFromItsFileAndNotShown(@TempDir Path folder) throws Exception {
-        Path file = Files.writeString(folder.resolve("secret"), SECRET + "\n");
+    void theSecretIsReadFromItsFileAndNotShown(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("secret"), SECRET + "\n");
         NodeConfig config = NodeConfig.fromEnvironment(Map.of("LEVERET_SECRET_FILE", file.toString()));
 
         assertThat(config.secret()).isEqualTo(SECRET);
@@ -224,10 +225,10 @@ class NodeConfigTest {
 
     @Test
     void aSmallHeapLowersTheLargestBody() {
-        assertThat(NodeLimits.of(Map.of(), 160 << 20).server().messageBytesMax())
+        assertThat(NodeLimits.of(Map.of(), 160 << 20).server().maxMessageBytes())
                 .isEqualTo(10 << 20);
         Map<String, String> given = Map.of("LEVERET_MAX_MESSAGE_SIZE", "64MiB");
-        assertThat(NodeLimits.of(given, 160 << 20).server().messageBytesMax()).isEqualTo(64 << 20);
+        assertThat(NodeLimits.of(given, 160 << 20).server().maxMessageBytes()).isEqualTo(64 << 20);
     }
 
     @Test
@@ -250,7 +251,7 @@ class NodeConfigTest {
                 DiskSpaceMonitor disk = new DiskSpaceMonitor(() -> 0, 0)) {
             limits.applyTo(memory, disk);
             assertThat(memory.limitBytes()).isEqualTo(memory.physicalBytes() / 2);
-            assertThat(disk.lowBytes()).isEqualTo(2_000_000_000);
+            assertThat(disk.limitBytes()).isEqualTo(2_000_000_000);
         }
     }
 

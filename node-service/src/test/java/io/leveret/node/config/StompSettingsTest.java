@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** From RabbitMQ's files to the ports of a node. */
 class StompSettingsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** @param file its lines, with semicolons between them */
     private NodeConfig read(String plugin, String file, String variable) throws IOException {
@@ -31,11 +31,11 @@ class StompSettingsTest {
     }
 
     private Map<String, String> environment(String plugin, String file, String variable) throws IOException {
-        Files.writeString(folder.resolve("enabled_plugins"), "[" + plugin + "].");
-        Files.writeString(folder.resolve("rabbitmq.conf"), file.replace(';', '\n'));
+        Files.writeString(directory.resolve("enabled_plugins"), "[" + plugin + "].");
+        Files.writeString(directory.resolve("rabbitmq.conf"), file.replace(';', '\n'));
         Map<String, String> environment = new HashMap<>(Map.of(
                 "LEVERET_CONFIG_DIR",
-                folder.toString(),
+                directory.toString(),
                 "LEVERET_SECRET",
                 "0123456789abcdef",
                 "LEVERET_INITIAL_MEMBERS",
@@ -123,8 +123,8 @@ class StompSettingsTest {
         "stomp.listeners.ssl.1 = 8;ssl_options.certfile = /absent.crt;ssl_options.keyfile = /absent.key, /absent."
     })
     void aWrongSettingKeepsOnlyStompOff(String lines, String words) throws IOException {
-        RabbitMqSettings settings =
-                RabbitMqSettings.read(environment("rabbitmq_web_stomp", lines, ""), "localhost", StompSettings::faults);
+        RabbitMqSettings settings = RabbitMqSettings.read(
+                environment("rabbitmq_web_stomp", lines, ""), "localhost", StompSettings::validate);
 
         NodeConfig config = NodeConfig.fromEnvironment(settings.environment());
         assertThat(settings.remarks().get(0)).contains("STOMP stays off", words);

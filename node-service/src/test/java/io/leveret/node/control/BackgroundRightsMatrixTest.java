@@ -55,8 +55,8 @@ class BackgroundRightsMatrixTest {
     private static HttpServer api;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        node = new ControlFixture(folder);
+    static void start(@TempDir Path directory) throws Exception {
+        node = new ControlFixture(directory);
         api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         api.createContext("/", exchange -> {
             String login =
@@ -281,7 +281,7 @@ class BackgroundRightsMatrixTest {
     @Test
     void noParameterRouteReachesTheInternalState() {
         ask("PUT", "/vhosts/tenant", "{'tracing':true}", "guest");
-        node.define(FeatureFlags.enabling("queue_backup"));
+        node.define(FeatureFlags.changeToEnable("queue_backup"));
 
         for (String path : List.of(
                 "/parameters/vhost-settings/tenant/settings",

@@ -27,13 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ControlApiTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ControlFixture node;
 
     @BeforeAll
     static void start() throws Exception {
-        node = new ControlFixture(folder);
+        node = new ControlFixture(directory);
     }
 
     @AfterAll
@@ -454,11 +454,11 @@ class ControlApiTest {
     @Test
     void aDiskThatHangsIsAnAlarm() {
         ErrorLines.expect("disk is not responding");
-        DiskStallDetector.Operation fsync = node.diskDeadline.begin("an fsync", "a file");
-        Awaitility.await().until(node.diskDeadline::isHanging);
+        DiskStallDetector.Operation fsync = node.stallDetector.startOperation("an fsync", "a file");
+        Awaitility.await().until(node.stallDetector::isStalled);
         expect(503, "\"resource\":\"disk response\"", node.get("/health/checks/local-alarms"));
         fsync.end();
-        Awaitility.await().until(() -> !node.diskDeadline.isHanging());
+        Awaitility.await().until(() -> !node.stallDetector.isStalled());
         expect(200, "ok", node.get("/health/checks/local-alarms"));
     }
 

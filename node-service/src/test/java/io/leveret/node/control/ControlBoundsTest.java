@@ -40,13 +40,13 @@ class ControlBoundsTest {
     private static final int MEBIBYTE = 1 << 20;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ControlFixture node;
 
     @BeforeAll
     static void start() throws Exception {
-        node = new ControlFixture(folder, Map.of("LEVERET_MAX_MESSAGE_SIZE", "17MiB"));
+        node = new ControlFixture(directory, Map.of("LEVERET_MAX_MESSAGE_SIZE", "17MiB"));
     }
 
     @AfterAll
@@ -125,7 +125,7 @@ class ControlBoundsTest {
     @Test
     void whatAClientCanDeclareCanBeExportedAndImported() throws Exception {
         Map<String, Object> deepest = Map.of();
-        for (int i = 0; i < FieldTableCodec.DEPTH_MAX; i++) {
+        for (int i = 0; i < FieldTableCodec.MAX_DEPTH; i++) {
             deepest = Map.of("k", deepest);
         }
         Map<String, Object> odd = new HashMap<>(
@@ -164,12 +164,12 @@ class ControlBoundsTest {
             early.basicPublish("brief", "", null, new byte[0]);
             late.basicPublish("brief", "", null, new byte[0]);
             early.close();
-            await().until(() -> node.connections().publishedBefore().containsKey(name));
+            await().until(() -> node.connections().exchangeTotals().containsKey(name));
 
             late.exchangeDelete("brief");
         }
         await().until(() -> node.connections().size() == 0);
-        assertThat(node.connections().publishedBefore()).doesNotContainKey(name);
+        assertThat(node.connections().exchangeTotals()).doesNotContainKey(name);
     }
 
     @Test

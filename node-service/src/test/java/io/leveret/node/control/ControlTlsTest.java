@@ -46,7 +46,7 @@ class ControlTlsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final int port = FreePorts.choose(1).get(0);
     private final HttpTransport http = new HttpTransport(PATIENCE);
@@ -66,7 +66,7 @@ class ControlTlsTest {
         X509Bundle made = builder.subject("CN=another host")
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
-        Path own = Files.createTempDirectory(folder, "tls");
+        Path own = Files.createTempDirectory(directory, "tls");
         return files.add(new TlsFileWatcher(
                         new TlsFiles(
                                 Files.writeString(own.resolve("pem"), made.getCertificatePEM()),
@@ -81,7 +81,7 @@ class ControlTlsTest {
     private void start(TlsMaterial vouchedFor, TlsMaterial shown) {
         node.close();
         node = new CloseStack();
-        Routes routes = new Routes().add("POST", "echo", request -> HandlerResponse.of(request.json()));
+        Routes routes = new Routes().add("POST", "echo", request -> HandlerResponse.ok(request.json()));
         RequestGuard guard = new RequestGuard(
                 SIGNATURE, new SystemClock(), UUID.randomUUID().toString(), new ControlTls(vouchedFor, false));
         ControlServer server = node.add(new ControlServer(

@@ -40,10 +40,10 @@ class ExternalLoginsTest {
     private static ControlFixture node;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
+    static void start(@TempDir Path directory) throws Exception {
         users = new ExternalUsers();
-        node = new ControlFixture(folder, users.settings());
-        node.define(FeatureFlags.enabling(Feature.EXTERNAL_AUTHORS.flag()));
+        node = new ControlFixture(directory, users.settings());
+        node.define(FeatureFlags.changeToEnable(Feature.EXTERNAL_AUTHORS.flag()));
         ask("PUT", "/users/u", "{'password':'internal','tags':'administrator'}", "");
         ask("PUT", "/permissions/%2F/u", "{'configure':'.*','write':'.*','read':'.*'}", "");
         await().atMost(PATIENCE).until(() -> !node.get("/auth-backends").body().contains("\"fault\":\""));
@@ -100,9 +100,9 @@ class ExternalLoginsTest {
     }
 
     @Test
-    void aNodeWithoutTheEntryOfATicketNeitherAllowsNorEndsItsLogin(@TempDir Path folder) throws Exception {
+    void aNodeWithoutTheEntryOfATicketNeitherAllowsNorEndsItsLogin(@TempDir Path directory) throws Exception {
         String byToken = caller(node, users.grant("oauth2", Set.of()));
-        try (ControlFixture other = new ControlFixture(folder)) {
+        try (ControlFixture other = new ControlFixture(directory)) {
             for (String ticket : List.of(caller(node, "http"), byToken)) {
                 expect(502, "not in auth_backends", authenticate(other, "?with=ticket", ticket));
             }

@@ -27,8 +27,8 @@ class NewVhostsTest {
                     """);
 
     @Test
-    void byRequestAndByImport(@TempDir Path folder) throws Exception {
-        try (ControlFixture node = new ControlFixture(folder, SETTINGS)) {
+    void byRequestAndByImport(@TempDir Path directory) throws Exception {
+        try (ControlFixture node = new ControlFixture(directory, SETTINGS)) {
             expect(204, node.ask("POST", "/definitions", """
                     {"vhosts": [{"name": "a", "default_queue_type": "undefined"}, {"name": "b", "default_queue_type": "classic"}]}"""));
             expect(201, node.ask("PUT", "/vhosts/c", "{\"default_queue_type\": \"undefined\"}"));
@@ -62,8 +62,8 @@ class NewVhostsTest {
     @Test
     void atTheFirstStart() {
         assertThat(NodeConfig.fromEnvironment(SETTINGS)
-                        .firstStart()
-                        .form(null, new SecureRandomness())
+                        .bootstrap()
+                        .formCommand(null, new SecureRandomness())
                         .changes())
                 .hasAtLeastOneElementOfType(DefinitionChange.SetVhostSettings.class)
                 .hasAtLeastOneElementOfType(DefinitionChange.PutOperatorPolicy.class)

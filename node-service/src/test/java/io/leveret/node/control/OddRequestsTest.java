@@ -38,9 +38,9 @@ class OddRequestsTest {
     private ControlFixture node;
 
     @Test
-    void noneStopsANodeOrItsLists(@TempDir Path folder) throws Exception {
+    void noneStopsANodeOrItsLists(@TempDir Path directory) throws Exception {
         long first = Long.getLong("fuzz.seed", 1);
-        try (ControlFixture started = new ControlFixture(folder)) {
+        try (ControlFixture started = new ControlFixture(directory)) {
             node = started;
             for (long seed = first; seed < first + Integer.getInteger("fuzz.rounds", 1); seed++) {
                 Random random = new Random(seed);
@@ -57,7 +57,7 @@ class OddRequestsTest {
                     JSON.readTree(reply.body());
                 }
                 ControlFixture.expect(204, node.ask("DELETE", "/vhosts/a", ""));
-                await().until(() -> node.scope().bridges().here().isEmpty());
+                await().until(() -> node.context().bridges().localBridges().isEmpty());
             }
         }
     }

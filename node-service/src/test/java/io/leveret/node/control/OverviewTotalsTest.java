@@ -32,8 +32,8 @@ class OverviewTotalsTest {
             """.replace('\'', '"');
 
     @Test
-    void totalsRatesAndSamplesAreThoseOfTheUsersVhosts(@TempDir Path folder) throws Exception {
-        try (ControlFixture node = new ControlFixture(folder)) {
+    void totalsRatesAndSamplesAreThoseOfTheUsersVhosts(@TempDir Path directory) throws Exception {
+        try (ControlFixture node = new ControlFixture(directory)) {
             expect(204, node.ask("POST", "/definitions", DEFINITIONS));
             try (Connection own = connect(node, "tenant", "own");
                     Connection foreign = connect(node, "other", "foreign")) {

@@ -184,7 +184,7 @@ class PeersTest {
         }
 
         @Override
-        public Set<NodeName> broken() {
+        public Set<NodeName> brokenPeers() {
             return Set.of();
         }
 
@@ -194,12 +194,13 @@ class PeersTest {
         }
 
         @Override
-        public boolean areClientsAffected() {
+        public boolean hasAffectedClients() {
             return false;
         }
     }
 
-    private record FixedPorts(List<ListenerView> open, boolean areSuspended) implements ControlContext.Listeners {
+    private record FixedPorts(List<ListenerView> openListeners, boolean isSuspended)
+            implements ControlContext.Listeners {
         @Override
         public void setSuspended(boolean areSuspended) {
             throw new UnsupportedOperationException();
@@ -209,13 +210,13 @@ class PeersTest {
     /** The figures of a node that is low on memory. */
     private LocalStatistics figures() {
         ClientServer amqp = new ClientServer(
-                ServerLimits.usual(Long.MAX_VALUE),
+                ServerLimits.defaults(Long.MAX_VALUE),
                 SELF + "/1",
                 new BrokerServices(
                         null,
                         null,
                         new Permissions(store),
-                        RemoteUsageProvider.NOWHERE,
+                        RemoteUsageProvider.NO_OTHER_NODES,
                         null,
                         TestSpools.withoutDisk(),
                         () -> false),
@@ -264,7 +265,7 @@ class PeersTest {
         answers(PEERS.get(0), "/node/question", "\"new\"");
         bothAsked.countDown();
         assertThat(cluster()
-                        .answers(CompletableFuture.completedFuture("own"), "/node/question", Map.of(), String.class))
+                        .queryAll(CompletableFuture.completedFuture("own"), "/node/question", Map.of(), String.class))
                 .containsExactly("own", "new");
     }
 
@@ -292,7 +293,7 @@ class PeersTest {
         }
         ClusterView cluster = cluster();
         Map<NodeName, MirrorProgress> progress = Map.of(SELF, new MirrorProgress(7L, null, false, null));
-        assertThat(SyncProgress.of(cluster, cluster.image(), Selection.ALL))
+        assertThat(SyncProgress.collect(cluster, cluster.image(), Selection.ALL))
                 .isEqualTo(Map.of(QueueName.of("/", "of-b"), progress, QueueName.of("/", "of-c"), progress));
     }
 
@@ -344,7 +345,7 @@ class PeersTest {
         return match.handler()
                 .handle(new ControlRequest(
                         "GET",
-                        match.parts(),
+                        match.pathParams(),
                         Map.of(),
                         Map.of(),
                         new byte[0],
@@ -352,7 +353,7 @@ class PeersTest {
                         new RequestMemory(new MessagePool(() -> 0).share(MessagePool.Use.REQUESTS))));
     }
 
-    private record Running(ControlContext scope) implements NodeControl {
+    private record Running(ControlContext context) implements NodeControl {
         @Override
         public String state() {
             return "running";
@@ -370,7 +371,7 @@ class PeersTest {
         }
 
         @Override
-        public MemberControl member() {
+        public MemberControl memberControl() {
             throw new UnsupportedOperationException();
         }
 

@@ -70,7 +70,7 @@ class RightsMatrixTest {
             "rebalance");
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ControlFixture node;
     private static ExternalUsers external;
@@ -260,7 +260,7 @@ class RightsMatrixTest {
     @BeforeAll
     static void start() throws Exception {
         external = new ExternalUsers();
-        node = new ControlFixture(folder, external.settings());
+        node = new ControlFixture(directory, external.settings());
         expect(201, node.ask("PUT", "/users/" + USER, "{\"password\":\"pw\",\"tags\":\"\"}"));
         grant(Set.of());
         connection = connect("pw");

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A handler that asks for a variable which its route lacks would answer 500. */
 class RouteVariablesTest {
     @Test
-    void everyHandlerFindsTheVariablesOfItsRoute(@TempDir Path folder) throws Exception {
-        try (ControlFixture node = new ControlFixture(folder)) {
+    void everyHandlerFindsTheVariablesOfItsRoute(@TempDir Path directory) throws Exception {
+        try (ControlFixture node = new ControlFixture(directory)) {
             // The fixture has no process.
             List<String> routes = ControlRoutes.names().stream()
                     .filter(each -> each.contains("{") && !each.contains(" node/process/"))

@@ -85,7 +85,7 @@ class ActiveLeaderTest {
 
     private QueueMode stillIn() {
         return ((QueueCopyResponse.Batch) queue.ask(new QueueCopyRequest.Pull(1), 0))
-                .counts()
-                .stillIn();
+                .status()
+                .quiescentMode();
     }
 }

@@ -27,7 +27,7 @@ class ActiveLossesTest extends TwoClusters {
 
     /** As after a fault of its only replica, which deletes a queue that is not durable. */
     private void lose(String queue) {
-        MetadataStore store = first.scope().store();
+        MetadataStore store = first.context().store();
         QueuePlacement lost = store.cluster().placement(QueueName.of(vhost, queue));
         store.propose(new ClusterCommand.Rebuild(List.of(new ClusterCommand.Rebuild.Step(
                         lost.incarnation(),
@@ -39,7 +39,7 @@ class ActiveLossesTest extends TwoClusters {
     }
 
     private void mendLink() {
-        first.connections().accept();
+        first.connections().resumeAccepting();
         caughtUp(second);
     }
 
@@ -114,8 +114,8 @@ class ActiveLossesTest extends TwoClusters {
     @Test
     void theMarksOfAnAbandonedHistoryDoNotCountInTheNextOne() throws Exception {
         withCopyOf("q", true);
-        ReplicationLineage abandoned =
-                ReplicationLineage.NONE.markedBy(replication(second).history().follower(), 1_000);
+        ReplicationLineage abandoned = ReplicationLineage.NONE.withFollowerMark(
+                replication(second).history().follower(), 1_000);
         setBack(ReplicationLineage.NONE);
         awaitReason(second, "older than the copy here");
         ok(second, "PUT", "/standby/$", "{" + uris(first) + ",'force':true}");
@@ -133,7 +133,7 @@ class ActiveLossesTest extends TwoClusters {
         change(
                 second,
                 current -> current.with(new VhostReplicationState.ReplicationProgress(
-                        current.copied().untilMillis(), current.copied().activeBase(), 0, 1_000)));
+                        current.progress().untilMillis(), current.progress().activeBase(), 0, 1_000)));
 
         awaitReason(second, "older than the copy here");
         assertThat(length(second, "q")).isEqualTo(10);

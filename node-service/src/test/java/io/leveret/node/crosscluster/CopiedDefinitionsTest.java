@@ -44,7 +44,7 @@ class CopiedDefinitionsTest extends TwoClusters {
         ok(first, "PUT", "/policies/$/p", "{'pattern':'.*','definition':{'max-length':6}}");
         ok(first, "DELETE", "/operator-policies/$/o", "");
         ok(first, "DELETE", "/vhost-limits/$/max-queues", "");
-        first.connections().accept();
+        first.connections().resumeAccepting();
         caughtUp(second);
         assertThat(definitions(second)).isEqualTo(definitions(first));
 
@@ -67,7 +67,7 @@ class CopiedDefinitionsTest extends TwoClusters {
         declare(active, "new", Map.of());
         publish(active, "new", 0, 3);
 
-        first.connections().accept();
+        first.connections().resumeAccepting();
         caughtUp(second);
 
         assertThat(definitions(second)).isEqualTo(definitions(first));
@@ -84,16 +84,16 @@ class CopiedDefinitionsTest extends TwoClusters {
         List<String> uris = List.of("amqp://guest:guest@127.0.0.1:" + first.amqpPort);
         try (RemoteClusterConnection other =
                 RemoteClusterConnection.connect(uris, new VhostName(vhost), 0, new SystemClock())) {
-            DefinitionsSnapshot before = other.ask(poll(0)).definitions();
+            DefinitionsSnapshot before = other.send(poll(0)).definitions();
             active.queueBind("q", "amq.direct", "key1000a");
             active.queueUnbind("q", "amq.direct", "key7");
 
-            LinkResponse answer = other.ask(poll(before.digest()));
+            LinkResponse answer = other.send(poll(before.digest()));
 
             assertThat(before.bytes().length).isGreaterThan(100_000);
             assertThat(answer.encode().length).isLessThan(300);
             assertThat(answer.changes().patch().applyTo(before).bytes())
-                    .isEqualTo(other.ask(poll(0)).definitions().bytes());
+                    .isEqualTo(other.send(poll(0)).definitions().bytes());
         }
     }
 

@@ -59,12 +59,12 @@ class CopiedMessagesTest extends TwoClusters {
             active.basicPublish("", "backlog", MessageProperties.PERSISTENT_BASIC, new byte[500_000]);
         }
         active.waitForConfirmsOrDie(SOON.toMillis());
-        MessagePool pool = second.scope().memory();
+        MessagePool pool = second.context().memory();
 
         try (MessagePool.Share overdrawn = pool.share(MessagePool.Use.JOBS);
                 MessagePool.Share other = pool.share(MessagePool.Use.JOBS)) {
-            overdrawn.take(pool.limit(MessagePool.Use.JOBS));
-            other.take(pool.limit(MessagePool.Use.JOBS));
+            overdrawn.forceAcquire(pool.limit(MessagePool.Use.JOBS));
+            other.forceAcquire(pool.limit(MessagePool.Use.JOBS));
             ok(second, "PUT", "/standby/$", "{" + uris(first) + "}");
             awaitReason(second, "hold the memory for the backlog");
         }
@@ -213,7 +213,7 @@ class CopiedMessagesTest extends TwoClusters {
         take(active, "q", 400);
         publish(active, "q", 1_000, 1_050);
 
-        first.connections().accept();
+        first.connections().resumeAccepting();
         caughtUp(second);
 
         assertThat(link(second).path("messages_moved").asInt()).isEqualTo(1_050);
@@ -232,7 +232,7 @@ class CopiedMessagesTest extends TwoClusters {
             active.queueDelete("q");
             declare(active, "q", Map.of());
             publish(active, "q", from, from + 5);
-            first.connections().accept();
+            first.connections().resumeAccepting();
             caughtUp(second);
         }
 

@@ -98,19 +98,19 @@ class CopyVerifierTest {
         }
 
         @Override
-        public QueueCopyResponse askPassive(String queue, IdRangeSet ids) {
+        public QueueCopyResponse queryPassive(String queue, IdRangeSet ids) {
             return ask(passive, queue, ids);
         }
 
         @Override
-        public QueueCopyResponse askActive(String queue, IdRangeSet ids) {
+        public QueueCopyResponse queryActive(String queue, IdRangeSet ids) {
             return isLeaderless.test(queue)
                     ? new QueueCopyResponse.Refused("it has no leader")
                     : ask(active, queue, ids);
         }
 
         @Override
-        public Function<String, CopyVerifier.LinkProgress> copied() {
+        public Function<String, CopyVerifier.LinkProgress> linkProgress() {
             CopyVerifier.LinkProgress claim =
                     new CopyVerifier.LinkProgress(copiedUntil(), now > linkEndsAt ? "down" : null);
             return queue -> claim;

@@ -35,11 +35,11 @@ class PairChecksTest extends TwoClusters {
     }
 
     @Test
-    void aLinkThatAcceptsAnyCertificateSaysSoAndWorks(@TempDir Path folder) throws Exception {
+    void aLinkThatAcceptsAnyCertificateSaysSoAndWorks(@TempDir Path directory) throws Exception {
         SelfSignedTls tls = new SelfSignedTls();
         int port = FreePorts.choose(1).get(0);
         try (ControlFixture active =
-                flagged(new ControlFixture(folder, Map.of(), each -> each.withTls(tls.on(port))))) {
+                flagged(new ControlFixture(directory, Map.of(), each -> each.withTls(tls.on(port))))) {
             addVhost(active);
             ok(second, "PUT", "/standby/$", "{'uris':['amqps://guest:guest@127.0.0.1:" + port + "']}");
 

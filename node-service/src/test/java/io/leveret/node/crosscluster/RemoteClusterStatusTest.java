@@ -22,17 +22,17 @@ class RemoteClusterStatusTest {
     }
 
     private StandbyView at(long seconds) {
-        return RemoteClusterStatus.addedTo(
+        return RemoteClusterStatus.addToView(
                 new StandbyView("/", StandbyView.ACTIVE, List.of(), null, null),
-                Stream.concat(one.all(seconds * SECOND).stream(), other.all(seconds * SECOND).stream())
+                Stream.concat(one.list(seconds * SECOND).stream(), other.list(seconds * SECOND).stream())
                         .toList());
     }
 
     @Test
     void theLatestReportCountsUntilItIsOld() {
-        one.note(VHOST, report("b", "starting"), 0);
-        other.note(VHOST, report("b", "running"), SECOND);
-        other.note(VHOST, report("c", ""), SECOND);
+        one.put(VHOST, report("b", "starting"), 0);
+        other.put(VHOST, report("b", "running"), SECOND);
+        other.put(VHOST, report("c", ""), SECOND);
 
         assertThat(at(2).followers())
                 .extracting("name", "state", "lagMillis")
@@ -45,16 +45,16 @@ class RemoteClusterStatusTest {
 
     @Test
     void aFollowerWithoutReportsIsListedUntilItIsUpgraded() {
-        one.note(VHOST, RemoteClusterStatusCache.UNNAMED, 0);
+        one.put(VHOST, RemoteClusterStatusCache.UNNAMED_FOLLOWER, 0);
         assertThat(at(1).followers()).extracting("state").containsExactly("unknown");
 
-        other.note(VHOST, report("b", "running"), 2 * SECOND);
+        other.put(VHOST, report("b", "running"), 2 * SECOND);
         assertThat(at(3).followers()).extracting("state").containsExactly("running");
     }
 
     @Test
     void reportsAreBounded() {
-        IntStream.range(0, 100).forEach(each -> one.note(VHOST, report(each + "x".repeat(5_000), "running"), 0));
+        IntStream.range(0, 100).forEach(each -> one.put(VHOST, report(each + "x".repeat(5_000), "running"), 0));
 
         assertThat(at(0).followers()).hasSize(16).allMatch(each -> each.name().length() == 1_000);
     }

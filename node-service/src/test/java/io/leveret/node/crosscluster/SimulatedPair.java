@@ -67,12 +67,12 @@ public final class SimulatedPair implements ActiveClusterClient, Randomness {
     private LinkStatus status = LinkStatus.NONE;
     private boolean isFaulty;
 
-    private SimulatedPair(long seed, boolean isTraced, Path folder) {
+    private SimulatedPair(long seed, boolean isTraced, Path directory) {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
         this.isTraced = isTraced;
         this.hasAccidents = random.nextInt(4) != 0;
         this.users = new SimulatedUsers(active, random);
-        this.setAside = new SetAsideStore(folder, clock);
+        this.setAside = new SetAsideStore(directory, clock);
         this.local = new LocalVhost(services(passive), VHOST);
         this.server = new LinkServer(services(active));
     }
@@ -80,8 +80,8 @@ public final class SimulatedPair implements ActiveClusterClient, Randomness {
     /** @throws IllegalStateException if an invariant does not hold */
     public static SimulatedPair run(long seed, boolean isTraced) {
         try {
-            Path folder = Files.createTempDirectory("pair");
-            SimulatedPair pair = new SimulatedPair(seed, isTraced, folder);
+            Path directory = Files.createTempDirectory("pair");
+            SimulatedPair pair = new SimulatedPair(seed, isTraced, directory);
             try {
                 pair.run();
                 return pair;
@@ -89,7 +89,7 @@ public final class SimulatedPair implements ActiveClusterClient, Randomness {
                 pair.server.close();
                 pair.active.close();
                 pair.passive.close();
-                FileTree.delete(folder);
+                FileTree.delete(directory);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -221,7 +221,7 @@ public final class SimulatedPair implements ActiveClusterClient, Randomness {
         active.boot(FIRST, false);
         active.boot(SECOND, false);
         for (int left = random.nextInt(2) * 30; left > 0; left--) {
-            server.answer(VHOST, new LinkRequest.Mark("another follower").encode())
+            server.handle(VHOST, new LinkRequest.Mark("another follower").encode())
                     .toCompletableFuture()
                     .join();
         }
@@ -229,7 +229,7 @@ public final class SimulatedPair implements ActiveClusterClient, Randomness {
 
     /** As {@code standby follow --force} does. */
     private void followAnew() throws LinkException {
-        local.change((current, image) -> current.with(VhostReplicationState.Role.PASSIVE)
+        local.updateState((current, image) -> current.with(VhostReplicationState.Role.PASSIVE)
                 .with(VhostReplicationState.Pair.NONE)
                 .with(VhostReplicationState.ReplicationProgress.NOTHING));
     }
@@ -252,16 +252,16 @@ public final class SimulatedPair implements ActiveClusterClient, Randomness {
         clock.advanceMillis(100);
         try {
             run = run == null ? new LinkSession(local, local.replication(), this, status) : run;
-            run.round();
+            run.runRound();
             status = new LinkStatus(
-                    run.copy().untilMillis(),
+                    run.replicator().syncedUntilMillis(),
                     clock.currentTimeMillis(),
-                    run.copy().progress(),
+                    run.replicator().progress(),
                     0,
-                    run.fault());
+                    run.error());
         } catch (LinkException e) {
             trace("the link is down: " + e.getMessage());
-            status = status.failed(e.getMessage());
+            status = status.withError(e.getMessage());
             disconnect();
             if (e.getMessage().contains("older than the copy here")) {
                 count("stops");
@@ -275,8 +275,9 @@ public final class SimulatedPair implements ActiveClusterClient, Randomness {
     /** By the lag that an operator sees; 0 if the copy is not complete. */
     private long until() {
         long now = clock.currentTimeMillis();
-        Long lag =
-                status.view(VHOST, local.replication(), null, null, now).link().lagMillis();
+        Long lag = status.toView(VHOST, local.replication(), null, null, now)
+                .link()
+                .lagMillis();
         return lag == null ? 0 : now - lag;
     }
 
@@ -315,7 +316,7 @@ public final class SimulatedPair implements ActiveClusterClient, Randomness {
             if (readIds.add(each.id())) {
                 setAside.read(each, new SetAsideStore.Cursor(0, 0))
                         .messages()
-                        .forEach(kept -> setAsideBodies.add(SimulatedQueue.body(kept.message())));
+                        .forEach(storedMessage -> setAsideBodies.add(SimulatedQueue.body(storedMessage.message())));
             }
         }
     }
@@ -332,9 +333,9 @@ public final class SimulatedPair implements ActiveClusterClient, Randomness {
     }
 
     @Override
-    public LinkResponse ask(LinkRequest request) throws LinkException {
+    public LinkResponse send(LinkRequest request) throws LinkException {
         byte[] answer =
-                server.answer(VHOST, request.encode()).toCompletableFuture().join();
+                server.handle(VHOST, request.encode()).toCompletableFuture().join();
         if (isFaulty && random.nextInt(40) == 0) {
             throw new LinkException("the connection broke");
         }

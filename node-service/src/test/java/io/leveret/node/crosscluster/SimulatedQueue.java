@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDeletionListener {
     private static final Seams SEAMS = new Seams(List.of());
 
-    /** It stays in its queue until {@code committed} has run. */
+    /** It stays in its queue until {@code onCommitted} has run. */
     record DeadLetter(String body, Runnable committed) {}
 
     final Deque<DeadLetter> deadLetters = new ArrayDeque<>();
@@ -70,7 +70,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
     void lead(ReplicaSet placement, QueueDefinition definition, QueueMode mode, BooleanSupplier isCopied) {
         inBatch(() -> {
             core = SEAMS.leader(state, placement, LeaderSettings.DEFAULT, this, this);
-            core.copiedWhile(isCopied);
+            core.setReplicatedCheck(isCopied);
             queue = new QueueLeader(
                     new QueueLeader.Dependencies(
                             executor,
@@ -99,7 +99,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
         for (int turn = 0; turn < 2; turn++) {
             executor.runAll();
             executor.inside(() -> {
-                state.durable(state.appendedCount());
+                state.markDurable(state.appendedCount());
                 served.endOfBatch();
             });
         }
@@ -124,7 +124,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
 
     QueueCopyResponse ask(QueueCopyRequest call, long budget) {
         List<QueueCopyResponse> answers = new ArrayList<>();
-        inBatch(() -> served.copy(call, new AtomicLong(budget), 0, answers::add));
+        inBatch(() -> served.handleCopyRequest(call, new AtomicLong(budget), 0, answers::add));
         return answers.get(0);
     }
 
@@ -143,8 +143,8 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
                 .message();
     }
 
-    private void read(List<BodyReader.Request> requests, BodyReader.BodyCallback completion) {
-        executor.execute(() -> completion.completed(
+    private void read(List<BodyReader.Request> requests, BodyReader.BodyCallback bodyCallback) {
+        executor.execute(() -> bodyCallback.onRead(
                 requests.stream().map(each -> message(each.position())).toList()));
     }
 
@@ -164,12 +164,12 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
     }
 
     @Override
-    public void released(LiveMessage entry) {
+    public void onReleased(LiveMessage entry) {
         // The journal keeps every record.
     }
 
     @Override
-    public void committed(List<MirrorSession> sessions) {
+    public void onCommitted(List<MirrorSession> sessions) {
         // There is no mirror to tell.
     }
 
@@ -188,7 +188,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
     }
 
     @Override
-    public void stream(ReplicaRecord.Event event, List<MirrorSession> sessions) {
+    public void sendEvent(ReplicaRecord.Event event, List<MirrorSession> sessions) {
         throw unused();
     }
 
@@ -198,7 +198,7 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
     }
 
     @Override
-    public @Nullable MessageId accept(Message message, @Nullable PublishId origin, long floor, boolean isResent) {
+    public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
         throw unused();
     }
 
@@ -208,17 +208,17 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
     }
 
     @Override
-    public void merged(MessageId id) {
+    public void onMerged(MessageId id) {
         throw unused();
     }
 
     @Override
-    public void answer(ChannelKey channel, long from, long to, boolean isConfirmed) {
+    public void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed) {
         throw unused();
     }
 
     @Override
-    public void notLeader(ChannelKey channel, long leading, long session) {
+    public void sendNotLeader(ChannelKey channel, long leading, long session) {
         throw unused();
     }
 
@@ -248,12 +248,12 @@ final class SimulatedQueue implements LeaderOutput, MetadataProposals, QueueDele
     }
 
     @Override
-    public void lastConsumerLeft() {
+    public void onLastConsumerLeft() {
         throw unused();
     }
 
     @Override
-    public void expired() {
+    public void onExpired() {
         throw unused();
     }
 }

@@ -45,8 +45,8 @@ final class SimulatedSite implements AutoCloseable {
 
     SimulatedSite() {
         define(new DefinitionChange.PutVhost(new VhostDefinition(VHOST, "", List.of())));
-        define(FeatureFlags.enabling(Feature.PASSIVE_CLUSTERS.flag()));
-        define(FeatureFlags.enabling(Feature.REPLICATION_HISTORY.flag()));
+        define(FeatureFlags.changeToEnable(Feature.PASSIVE_CLUSTERS.flag()));
+        define(FeatureFlags.changeToEnable(Feature.REPLICATION_HISTORY.flag()));
         boot(FIRST, false);
     }
 
@@ -71,7 +71,7 @@ final class SimulatedSite implements AutoCloseable {
         UUID disk = known == null || isWiped ? new UUID(1, image().index()) : known.storeId();
         apply(new ClusterCommand.NodeUp(name, known == null ? 1 : known.boot() + 1, disk, NodeRole.BROKER, Set.of()));
         image().placements(VHOST).stream()
-                .filter(QueuePlacement::waitsInVain)
+                .filter(QueuePlacement::isStuckLeaderless)
                 .forEach(each -> apply(new ClusterCommand.ForceLeader(each.incarnation())));
     }
 
@@ -127,7 +127,7 @@ final class SimulatedSite implements AutoCloseable {
         QueuePlacement now = then == null ? null : image().placement(then.incarnation());
         return now == null || now.leader() == null || now.epoch() != then.epoch()
                 ? new QueueCopyResponse.Refused("it has no leader")
-                : queue(call.queue()).ask(call.call(), budget);
+                : queue(call.queue()).ask(call.request(), budget);
     }
 
     /** Each definition, each message with its queue and id, and each body alone. */

@@ -36,8 +36,8 @@ class TakeoverTest extends TwoClusters {
     private static ControlFixture third;
 
     @BeforeAll
-    static void startThird(@TempDir Path folder) throws Exception {
-        third = node(folder, Map.of("LEVERET_AUTO_DELETE_GRACE_SECONDS", String.valueOf(GRACE_SECONDS)));
+    static void startThird(@TempDir Path directory) throws Exception {
+        third = node(directory, Map.of("LEVERET_AUTO_DELETE_GRACE_SECONDS", String.valueOf(GRACE_SECONDS)));
         third.define(new DefinitionChange.PutGlobalParameter(DefinitionsImage.CLUSTER_NAME, "third"));
     }
 
@@ -61,7 +61,7 @@ class TakeoverTest extends TwoClusters {
     }
 
     private List<String> queues(ControlFixture node) {
-        return node.scope().store().image().queues(new VhostName(vhost)).values().stream()
+        return node.context().store().image().queues(new VhostName(vhost)).values().stream()
                 .map(each -> each.name().value())
                 .toList();
     }
@@ -115,7 +115,7 @@ class TakeoverTest extends TwoClusters {
 
     private void awaitFederationName() {
         await().atMost(SOON)
-                .until(() -> third.scope()
+                .until(() -> third.context()
                                 .store()
                                 .image()
                                 .vhostSettings(new VhostName(vhost))
@@ -152,23 +152,23 @@ class TakeoverTest extends TwoClusters {
     }
 
     @Test
-    void aClusterThatIsNotWhollyUpgradedStoresNoFederationName(@TempDir Path folder) throws Exception {
+    void aClusterThatIsNotWhollyUpgradedStoresNoFederationName(@TempDir Path directory) throws Exception {
         VhostName name = new VhostName(vhost);
-        try (ControlFixture mixed = new ControlFixture(folder, Map.of())) {
-            mixed.define(FeatureFlags.enabling(Feature.PASSIVE_CLUSTERS.flag()));
+        try (ControlFixture mixed = new ControlFixture(directory, Map.of())) {
+            mixed.define(FeatureFlags.changeToEnable(Feature.PASSIVE_CLUSTERS.flag()));
             follow(mixed, first);
             await().atMost(SOON)
                     .until(() ->
-                            first.scope().store().image().vhostSettings(name).federationName() != null);
+                            first.context().store().image().vhostSettings(name).federationName() != null);
             caughtUp(mixed);
-            assertThat(mixed.scope().store().image().vhostSettings(name).federationName())
+            assertThat(mixed.context().store().image().vhostSettings(name).federationName())
                     .isNull();
 
-            mixed.define(FeatureFlags.enabling(Feature.STANDBY_VERIFY.flag()));
+            mixed.define(FeatureFlags.changeToEnable(Feature.STANDBY_VERIFY.flag()));
 
             await().atMost(SOON)
                     .until(() ->
-                            mixed.scope().store().image().vhostSettings(name).federationName() != null);
+                            mixed.context().store().image().vhostSettings(name).federationName() != null);
             ok(mixed, "DELETE", "/vhosts/$", "");
         }
     }
@@ -182,12 +182,12 @@ class TakeoverTest extends TwoClusters {
         VhostName name = new VhostName(vhost);
         first.define(new DefinitionChange.SetReplication(
                 name,
-                first.scope()
+                first.context()
                         .store()
                         .image()
                         .replication(name)
                         .with(VhostReplicationState.Role.PASSIVE)
-                        .revised()));
+                        .nextRevision()));
         await().atMost(SOON).until(() -> upstream.consumerCount("federation: events -> test") == 0);
         publishEvents(upstream, 0, 50);
 
@@ -272,7 +272,7 @@ class TakeoverTest extends TwoClusters {
                     new VhostName(vhost),
                     0,
                     new SystemClock())) {
-                Map<String, Boolean> consumed = new PairClient(passive).consumed();
+                Map<String, Boolean> consumed = new PairClient(passive).fetchConsumerPresence();
                 assertThat(queues).allMatch(each -> consumed.getOrDefault(each, false));
             }
         });
@@ -298,7 +298,7 @@ class TakeoverTest extends TwoClusters {
                 new VhostName(vhost),
                 VhostReplicationState.NONE
                         .with(VhostReplicationState.Role.YIELDING)
-                        .revised()));
+                        .nextRevision()));
         channel.basicCancel(tag);
 
         promote(third);

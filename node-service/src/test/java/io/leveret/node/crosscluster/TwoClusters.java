@@ -46,23 +46,23 @@ abstract class TwoClusters {
     private final List<Connection> connections = new ArrayList<>();
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        first = node(folder.resolve("first"));
-        second = node(folder.resolve("second"));
+    static void start(@TempDir Path directory) throws Exception {
+        first = node(directory.resolve("first"));
+        second = node(directory.resolve("second"));
     }
 
-    static ControlFixture node(Path folder) throws Exception {
-        return node(folder, Map.of());
+    static ControlFixture node(Path directory) throws Exception {
+        return node(directory, Map.of());
     }
 
-    static ControlFixture node(Path folder, Map<String, String> settings) throws Exception {
-        return flagged(new ControlFixture(folder, settings));
+    static ControlFixture node(Path directory, Map<String, String> settings) throws Exception {
+        return flagged(new ControlFixture(directory, settings));
     }
 
     static ControlFixture flagged(ControlFixture node) {
-        node.define(FeatureFlags.enabling(Feature.STANDBY_VERIFY.flag()));
-        node.define(FeatureFlags.enabling(Feature.PASSIVE_CLUSTERS.flag()));
-        node.define(FeatureFlags.enabling(Feature.REPLICATION_HISTORY.flag()));
+        node.define(FeatureFlags.changeToEnable(Feature.STANDBY_VERIFY.flag()));
+        node.define(FeatureFlags.changeToEnable(Feature.PASSIVE_CLUSTERS.flag()));
+        node.define(FeatureFlags.changeToEnable(Feature.REPLICATION_HISTORY.flag()));
         return node;
     }
 
@@ -86,7 +86,7 @@ abstract class TwoClusters {
     @AfterEach
     void deleteVhost() {
         connections.forEach(Connection::abort);
-        first.connections().accept();
+        first.connections().resumeAccepting();
         ask(second, "DELETE", "/vhosts/$", "");
         ask(first, "DELETE", "/vhosts/$", "");
     }
@@ -159,11 +159,11 @@ abstract class TwoClusters {
 
     void change(ControlFixture node, UnaryOperator<VhostReplicationState> change) {
         node.define(new DefinitionChange.SetReplication(
-                new VhostName(vhost), change.apply(replication(node)).revised()));
+                new VhostName(vhost), change.apply(replication(node)).nextRevision()));
     }
 
     VhostReplicationState replication(ControlFixture node) {
-        return node.scope().store().image().replication(new VhostName(vhost));
+        return node.context().store().image().replication(new VhostName(vhost));
     }
 
     void promote(ControlFixture passive) {

@@ -112,7 +112,7 @@ class VhostRoleChangerTest extends TwoClusters {
 
         awaitReason(second, "not complete: cannot connect");
         assertThat(link(second).has("lag_ms")).isFalse();
-        first.connections().accept();
+        first.connections().resumeAccepting();
         caughtUp(second);
         assertThat(length(second, "q")).isEqualTo(100);
     }
@@ -131,7 +131,7 @@ class VhostRoleChangerTest extends TwoClusters {
         Channel promoted = channel(second);
         take(promoted, "q", 20);
         publish(promoted, "q", 200, 205);
-        first.connections().accept();
+        first.connections().resumeAccepting();
 
         follow(first, second);
 
@@ -238,15 +238,18 @@ class VhostRoleChangerTest extends TwoClusters {
         follow(second, first);
         cutLink();
         publish(active, "q", 100, 105);
-        long successor =
-                second.scope().store().image().replication(new VhostName(vhost)).epochBase();
+        long successor = second.context()
+                .store()
+                .image()
+                .replication(new VhostName(vhost))
+                .epochBase();
         change(
                 first,
                 current -> current.with(VhostReplicationState.Role.PASSIVE)
                         .with(new VhostReplicationState.Pair(current.pair().id(), 1))
                         .with(new VhostReplicationState.ReplicationProgress(0, successor, 0, 0)));
 
-        first.connections().accept();
+        first.connections().resumeAccepting();
 
         await().atMost(SOON)
                 .until(() -> get(second, "/standby/$").path("role").asString().equals("active"));
@@ -272,7 +275,7 @@ class VhostRoleChangerTest extends TwoClusters {
 
         await().atMost(SOON).until(() -> get(second, "/parameters/shovel/$").isEmpty());
         caughtUp(second);
-        assertThat(first.scope().store().image().internalQueues(new VhostName(vhost)))
+        assertThat(first.context().store().image().internalQueues(new VhostName(vhost)))
                 .isEmpty();
         assertThat(setAside(second).get("q").path("messages").asInt()).isEqualTo(3);
         JsonNode shovel = get(second, "/shovels/$").path(0);

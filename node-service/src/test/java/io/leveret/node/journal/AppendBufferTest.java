@@ -17,14 +17,14 @@ class AppendBufferTest {
         for (int i = 0; i < 10 * megabytes; i++) {
             buffer.append(1, 1, 0, ByteBuffer.allocate(100_000), NONE, NONE);
         }
-        List<Chunk> written = buffer.take(Integer.MAX_VALUE);
-        buffer.written();
+        List<Chunk> written = buffer.takeGroup(Integer.MAX_VALUE);
+        buffer.onGroupWritten();
         return written;
     }
 
     @Test
     void aDiskThatIsTooSlowKeepsOnlyTwoGroupsOutsideTheHeap() {
-        buffer.start(1, Journal.NOWHERE);
+        buffer.start(1, Journal.NO_POSITION);
         for (int round = 0; round < 3; round++) {
             List<Chunk> chunks = append(20);
             assertThat(chunks).hasSizeGreaterThan(60);

@@ -19,7 +19,7 @@ final class BodyCheck implements ReadCallback {
     }
 
     @Override
-    public void record(int index, int type, ByteBuffer payload) {
+    public void onRecord(int index, int type, ByteBuffer payload) {
         long id = payload.getLong();
         byte[] body = new byte[payload.getInt()];
         payload.get(body);
@@ -33,12 +33,12 @@ final class BodyCheck implements ReadCallback {
     }
 
     @Override
-    public void damaged(int index, String why) {
+    public void onCorrupt(int index, String why) {
         throw new AssertionError(context + ": stream " + stream + ", message " + ids.get(index) + ": " + why);
     }
 
     @Override
-    public void finished() {
+    public void onFinished() {
         isFinished = true;
     }
 }

@@ -63,7 +63,7 @@ public final class CrashingJournal {
             try {
                 journal = open();
                 RecoveryReport report = journal.recover(visitor);
-                if (report.isWholeDamaged() || report.damagedStreams() > 0) {
+                if (report.hasUnattributedCorruption() || report.corruptStreams() > 0) {
                     throw new IllegalStateException("a crash alone damages nothing: " + report);
                 }
                 storage.crashAfter(Long.MAX_VALUE);

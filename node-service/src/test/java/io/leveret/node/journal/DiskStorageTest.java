@@ -10,18 +10,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiskStorageTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     /**
      * Other failures of a full disk are tried again. An fsync must not be: the second one may report success although
      * data are lost.
      */
     @Test
-    void aFailedFsyncOfTheFolderIsReportedAsSuch() throws IOException {
-        Path gone = folder.resolve("journal");
+    void aFailedFsyncOfTheDirectoryIsReportedAsSuch() throws IOException {
+        Path gone = directory.resolve("journal");
         try (DiskStorage storage = new DiskStorage(gone, 4)) {
             Files.delete(gone);
-            assertThatThrownBy(storage::syncFolder).isInstanceOf(FsyncFailedException.class);
+            assertThatThrownBy(storage::syncDirectory).isInstanceOf(FsyncFailedException.class);
         }
     }
 }

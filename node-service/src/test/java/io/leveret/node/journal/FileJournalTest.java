@@ -28,7 +28,7 @@ class FileJournalTest {
     private static final int OWNERS = 4;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<String> faults = new CopyOnWriteArrayList<>();
 
@@ -37,19 +37,20 @@ class FileJournalTest {
     }
 
     private FileJournal open(JournalSettings settings) throws Exception {
-        return FileJournal.open(folder, settings, new SystemClock(), (what, cause) -> faults.add(what + ": " + cause));
+        return FileJournal.open(
+                directory, settings, new SystemClock(), (what, cause) -> faults.add(what + ": " + cause));
     }
 
     /** Passes each request of the journal to the owner of the stream. */
     private record ByStream(Map<Long, StreamOwner> owners) implements ReclaimHandler {
         @Override
-        public void release(ReclaimRequest release) {
-            owners.get(release.stream()).release(release);
+        public void onReclaimRequest(ReclaimRequest reclaimRequest) {
+            owners.get(reclaimRequest.stream()).onReclaimRequest(reclaimRequest);
         }
 
         @Override
-        public void moved(long stream, long[] from, long[] to, Runnable done) {
-            owners.get(stream).moved(stream, from, to, done);
+        public void onRecordsMoved(long stream, long[] from, long[] to, Runnable done) {
+            owners.get(stream).onRecordsMoved(stream, from, to, done);
         }
     }
 
@@ -85,7 +86,7 @@ class FileJournalTest {
             for (long stream = 1; stream <= OWNERS; stream++) {
                 owners.put(stream, new StreamOwner(journal));
             }
-            journal.setReleaseOwner(new ByStream(owners));
+            journal.setReclaimHandler(new ByStream(owners));
             List<Future<?>> running = new ArrayList<>();
             owners.forEach((stream, owner) -> running.add(threads.submit(() -> live(owner, stream, checks))));
             for (Future<?> each : running) {
@@ -107,7 +108,7 @@ class FileJournalTest {
         try (FileJournal journal = open()) {
             StreamOwner found = new StreamOwner(journal);
             RecoveryReport report = journal.recover(found);
-            assertThat(report.damagedStreams()).isZero();
+            assertThat(report.corruptStreams()).isZero();
             assertThat(found.missing()).isZero();
             owners.forEach((stream, owner) -> assertThat(found.live.get(stream).keySet())
                     .isEqualTo(owner.live.get(stream).keySet()));
@@ -129,10 +130,10 @@ class FileJournalTest {
         // With these settings nothing becomes durable without a commit during the test.
         JournalSettings patient = new JournalSettings(
                 small.logFileBytes(),
-                small.logFilesMax(),
+                small.maxLogFiles(),
                 small.segmentBytes(),
-                small.bufferBytesMax(),
-                small.groupBytesMax(),
+                small.maxBufferBytes(),
+                small.maxGroupBytes(),
                 small.copyBytesPerSecond(),
                 TimeUnit.HOURS.toNanos(1));
         try (FileJournal journal = open(patient)) {
@@ -169,17 +170,17 @@ class FileJournalTest {
 
             journal.read(1, new long[] {position}, new ReadCallback() {
                 @Override
-                public void record(int index, int type, ByteBuffer payload) {
+                public void onRecord(int index, int type, ByteBuffer payload) {
                     read.complete(new WeakReference<>(payload.array()));
                 }
 
                 @Override
-                public void damaged(int index, String why) {
+                public void onCorrupt(int index, String why) {
                     read.completeExceptionally(new AssertionError(why));
                 }
 
                 @Override
-                public void finished() {}
+                public void onFinished() {}
             });
 
             WeakReference<byte[]> buffer = read.get(1, TimeUnit.MINUTES);
@@ -217,21 +218,21 @@ class FileJournalTest {
 
     @Test
     void onlyAFewFilesAreOpenAtATime() throws Exception {
-        try (DiskStorage storage = new DiskStorage(folder, 3)) {
+        try (DiskStorage storage = new DiskStorage(directory, 3)) {
             List<LogFile> files = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
                 LogFile file = storage.open("file-" + i);
                 file.write(ByteBuffer.wrap(new byte[] {(byte) i}), 0);
                 file.force();
                 files.add(file);
-                assertThat(storage.openFiles()).isLessThanOrEqualTo(3);
+                assertThat(storage.openFileCount()).isLessThanOrEqualTo(3);
             }
             for (int i = 0; i < 20; i++) {
                 ByteBuffer one = ByteBuffer.allocate(1);
                 assertThat(files.get(i).read(one, 0)).isOne();
                 assertThat(one.get(0)).isEqualTo((byte) i);
             }
-            assertThat(storage.openFiles()).isLessThanOrEqualTo(3);
+            assertThat(storage.openFileCount()).isLessThanOrEqualTo(3);
         }
     }
 }

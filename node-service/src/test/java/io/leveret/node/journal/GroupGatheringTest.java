@@ -13,13 +13,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class GroupGatheringTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void onlyACommitDuringAnFsyncMakesTheNextGroupWait() throws IOException {
         RecordedFaults faults = new RecordedFaults();
         try (FileJournal journal =
-                new FileJournal(new DiskStorage(folder, 8), JournalSettings.small(), new SystemClock(), faults)) {
+                new FileJournal(new DiskStorage(directory, 8), JournalSettings.small(), new SystemClock(), faults)) {
             journal.recover(new StreamOwner(journal));
             Runnable publish = () -> {
                 journal.append(1, 1, 0, ByteBuffer.allocate(8));

@@ -21,9 +21,9 @@ public final class HangingFiles implements FileStorage {
     public record Disk(HangingFiles files, FileJournal journal) {}
 
     public static Disk open(
-            Path folder, JournalSettings settings, NodeClock clock, FaultHandler faults, DiskStallDetector deadline)
+            Path directory, JournalSettings settings, NodeClock clock, FaultHandler faults, DiskStallDetector deadline)
             throws IOException {
-        HangingFiles files = new HangingFiles(new DiskStorage(folder, 16));
+        HangingFiles files = new HangingFiles(new DiskStorage(directory, 16));
         return new Disk(files, FileJournal.open(new TimedStorage(files, deadline), settings, clock, faults));
     }
 
@@ -55,9 +55,9 @@ public final class HangingFiles implements FileStorage {
     }
 
     @Override
-    public void syncFolder() throws FsyncFailedException {
+    public void syncDirectory() throws FsyncFailedException {
         answer();
-        storage.syncFolder();
+        storage.syncDirectory();
     }
 
     @Override

@@ -31,25 +31,25 @@ final class JournalBenchmark {
         }
 
         @Override
-        public void release(ReclaimRequest release) {
+        public void onReclaimRequest(ReclaimRequest reclaimRequest) {
             inbox.add(() -> {
                 long[] live = new long[(int) (tail - head)];
                 int count = 0;
                 for (long i = head; i < tail; i++) {
-                    if (release.covers(ring[(int) (i % ring.length)])) {
+                    if (reclaimRequest.covers(ring[(int) (i % ring.length)])) {
                         live[count++] = ring[(int) (i % ring.length)];
                     }
                 }
                 int length = count;
                 ByteBuffer state = ByteBuffer.allocate(16).putLong(head).putLong(tail);
-                release.answer(
+                reclaimRequest.respond(
                         () -> Arrays.copyOf(live, length),
                         sink -> sink.accept(state.duplicate().flip()));
             });
         }
 
         @Override
-        public void moved(long stream, long[] from, long[] to, Runnable done) {
+        public void onRecordsMoved(long stream, long[] from, long[] to, Runnable done) {
             inbox.add(() -> {
                 for (long i = head; i < tail; i++) {
                     int found = Arrays.binarySearch(from, ring[(int) (i % ring.length)]);
@@ -68,14 +68,14 @@ final class JournalBenchmark {
     }
 
     public static void main(String[] args) throws Exception {
-        Path folder = Path.of(args[0]);
+        Path directory = Path.of(args[0]);
         long seconds = Long.parseLong(args[1]);
         byte[] body = new byte[Integer.parseInt(args[2])];
         int perCommit = Integer.parseInt(args[3]);
         int window = Integer.parseInt(args[4]);
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         try (FileJournal journal =
-                FileJournal.open(folder, JournalSettings.standard(), new SystemClock(), (what, cause) -> {
+                FileJournal.open(directory, JournalSettings.standard(), new SystemClock(), (what, cause) -> {
                     throw new IllegalStateException(what, cause);
                 })) {
             long start = System.nanoTime();
@@ -89,7 +89,7 @@ final class JournalBenchmark {
                     (Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory()) >> 20);
             Queue queue = new Queue(window);
             queue.journal = journal;
-            journal.setReleaseOwner(queue);
+            journal.setReclaimHandler(queue);
             ByteBuffer head = ByteBuffer.allocate(64);
             for (long second = 0; second < seconds; second++) {
                 JournalStatistics before = journal.statistics();
@@ -152,27 +152,27 @@ final class JournalBenchmark {
 
     private record Counting(long[] stored) implements RecoveryVisitor {
         @Override
-        public void checkpoint(long stream, CheckpointReader state) {}
+        public void onCheckpoint(long stream, CheckpointReader state) {}
 
         @Override
-        public boolean stored(long stream, long position, int type, ByteBuffer meta, int payloadBytes) {
+        public boolean onStoredRecord(long stream, long position, int type, ByteBuffer meta, int payloadBytes) {
             stored[0]++;
             return true;
         }
 
         @Override
-        public void record(long stream, long position, int type, ByteBuffer payload) {
+        public void onRecord(long stream, long position, int type, ByteBuffer payload) {
             stored[1]++;
         }
 
         @Override
-        public void dropped(long stream) {}
+        public void onDropped(long stream) {}
 
         @Override
-        public void checkpointLost(long stream) {}
+        public void onCheckpointLost(long stream) {}
 
         @Override
-        public void damaged(long stream, String why) {
+        public void onCorruption(long stream, String why) {
             System.out.println("damaged " + stream + ": " + why);
         }
     }

@@ -48,17 +48,17 @@ class JournalCorruptionTest {
     }
 
     @Test
-    void aDamagedMessageInACompleteLogFileIsTheOnlyOneLost() {
+    void aCorruptMessageInACompleteLogFileIsTheOnlyOneLost() {
         publish(1);
         publish(2);
         publish(3);
         fillLog(1);
-        world.damage("log-", 2, 3, BODY);
+        world.corrupt("log-", 2, 3, BODY);
 
         world.restart();
 
-        assertThat(world.report.isWholeDamaged()).isFalse();
-        assertThat(world.owner.damaged).containsOnlyKeys(2L);
+        assertThat(world.report.hasUnattributedCorruption()).isFalse();
+        assertThat(world.owner.corrupt).containsOnlyKeys(2L);
         assertThat(world.readAll(1).seen).isEqualTo(PER_STREAM);
         assertThat(world.readAll(2).seen).isEqualTo(PER_STREAM - 1);
         assertThat(world.readAll(3).seen).isEqualTo(PER_STREAM);
@@ -74,42 +74,42 @@ class JournalCorruptionTest {
 
         world.restart();
 
-        assertThat(world.report.isWholeDamaged()).isFalse();
-        assertThat(world.owner.damaged).containsOnlyKeys(2L);
+        assertThat(world.report.hasUnattributedCorruption()).isFalse();
+        assertThat(world.owner.corrupt).containsOnlyKeys(2L);
         assertThat(world.readAll(2).seen).isEqualTo(PER_STREAM - 1);
         assertThat(world.readAll(3).seen).isEqualTo(PER_STREAM);
     }
 
     @Test
-    void aDroppedStreamIsNotReportedAsDamagedAtTheNextStart() {
+    void aDroppedStreamIsNotReportedAsCorruptAtTheNextStart() {
         publish(1);
         publish(2);
         fillLog(1);
-        world.damage("log-", 2, 3, BODY);
+        world.corrupt("log-", 2, 3, BODY);
         world.restart();
         world.owner.drop(2);
         publish(2);
 
         world.restart();
 
-        assertThat(world.report.damagedStreams()).isOne();
-        assertThat(world.owner.damaged).as("damaged, and not dropped since").isEmpty();
+        assertThat(world.report.corruptStreams()).isOne();
+        assertThat(world.owner.corrupt).as("damaged, and not dropped since").isEmpty();
         assertThat(world.readAll(2).seen).isEqualTo(PER_STREAM);
     }
 
     @Test
-    void theDamagedFileIsReleasedFirst() {
+    void theCorruptFileIsReleasedFirst() {
         publish(1);
         publish(2);
         fillLog(1);
-        world.damage("log-", 2, 3, BODY);
+        world.corrupt("log-", 2, 3, BODY);
         world.restart();
         world.owner.drop(2);
         world.settleDown();
 
         world.restart();
 
-        assertThat(world.report.damagedStreams()).isZero();
+        assertThat(world.report.corruptStreams()).isZero();
         assertThat(world.readAll(1).seen).isEqualTo(PER_STREAM);
         assertThat(storage.list())
                 .as("kept for whoever wants to look into it")
@@ -117,7 +117,7 @@ class JournalCorruptionTest {
     }
 
     @Test
-    void damageWithoutAKnownStreamIsReportedForAllAndTakesNothingElse() {
+    void corruptionWithoutAKnownStreamIsReportedForAllAndTakesNothingElse() {
         publish(1);
         publish(2);
         publish(3);
@@ -126,45 +126,45 @@ class JournalCorruptionTest {
 
         world.restart();
 
-        assertThat(world.report.isWholeDamaged()).isTrue();
+        assertThat(world.report.hasUnattributedCorruption()).isTrue();
         assertThat(world.readAll(1).seen).isEqualTo(PER_STREAM - 1);
         assertThat(world.readAll(2).seen).isEqualTo(PER_STREAM);
         assertThat(world.readAll(3).seen).isEqualTo(PER_STREAM);
     }
 
     @Test
-    void anIncompleteEndIsCutOffWithoutDamage() {
+    void anIncompleteEndIsCutOffWithoutCorruption() {
         publish(1);
         publish(2);
         world.owner.publish(2, PER_STREAM + 1, BODY);
         world.journal.commit();
         world.journal.writeStep();
-        world.damage("log-", 2, PER_STREAM + 1, BODY);
+        world.corrupt("log-", 2, PER_STREAM + 1, BODY);
 
         // The process was killed before the journal had nothing more to do, so nothing says that the group was durable.
         world.start();
 
-        assertThat(world.report.damagedStreams()).isZero();
+        assertThat(world.report.corruptStreams()).isZero();
         assertThat(world.readAll(1).seen).isEqualTo(PER_STREAM);
         assertThat(world.readAll(2).seen).isEqualTo(PER_STREAM);
     }
 
     @Test
-    void damageInTheLastGroupIsNotTakenForAnIncompleteEnd() {
+    void corruptionInTheLastGroupIsNotTakenForAnIncompleteEnd() {
         publish(1);
         publish(2);
-        world.damage("log-", 2, 3, BODY);
+        world.corrupt("log-", 2, 3, BODY);
 
         // The process was killed.
         world.start();
 
-        assertThat(world.report.isWholeDamaged()).isFalse();
-        assertThat(world.owner.damaged).containsOnlyKeys(2L);
+        assertThat(world.report.hasUnattributedCorruption()).isFalse();
+        assertThat(world.owner.corrupt).containsOnlyKeys(2L);
         assertThat(world.readAll(2).seen).isEqualTo(PER_STREAM - 1);
     }
 
     @Test
-    void aDamagedCheckpointAffectsItsStream() {
+    void aCorruptCheckpointAffectsItsStream() {
         publish(1);
         publish(2);
         fillLog(6);
@@ -178,15 +178,15 @@ class JournalCorruptionTest {
 
         world.restart();
 
-        assertThat(world.report.isWholeDamaged()).isFalse();
-        assertThat(world.owner.damaged).containsOnlyKeys(1L);
+        assertThat(world.report.hasUnattributedCorruption()).isFalse();
+        assertThat(world.owner.corrupt).containsOnlyKeys(1L);
         assertThat(world.readAll(1).seen).isEqualTo(PER_STREAM);
         assertThat(world.readAll(2).seen).isEqualTo(PER_STREAM);
         assertThat(world.readAll(99).seen).isPositive();
     }
 
     @Test
-    void aDamagedManifestTakesNoMessage() {
+    void aCorruptManifestTakesNoMessage() {
         publish(1);
         fillLog(6);
         world.settleDown();
@@ -194,14 +194,14 @@ class JournalCorruptionTest {
 
         world.restart();
 
-        assertThat(world.report.isWholeDamaged()).isTrue();
-        assertThat(world.owner.damaged).containsKey(99L);
+        assertThat(world.report.hasUnattributedCorruption()).isTrue();
+        assertThat(world.owner.corrupt).containsKey(99L);
         assertThat(world.readAll(1).seen).isEqualTo(PER_STREAM);
 
         world.settleDown();
         world.restart();
 
-        assertThat(world.report.isWholeDamaged())
+        assertThat(world.report.hasUnattributedCorruption())
                 .as("every stream has a new checkpoint")
                 .isFalse();
         assertThat(world.readAll(1).seen).isEqualTo(PER_STREAM);
@@ -218,19 +218,19 @@ class JournalCorruptionTest {
 
         world.start();
 
-        assertThat(world.report.isWholeDamaged()).isTrue();
+        assertThat(world.report.hasUnattributedCorruption()).isTrue();
         assertThat(world.readAll(1).seen).isEqualTo(PER_STREAM);
     }
 
     @Test
-    void aFailedFsyncOfTheManifestsFolderStopsTheNode() {
+    void aFailedFsyncOfTheManifestsDirectoryStopsTheNode() {
         publish(1);
         fillLog(6);
         world.settleDown();
         storage.bytes("manifest-0000000000000001")[LogFileHeader.BYTES + 4] ^= 4;
         world.restart();
         // The next release writes the damaged manifest anew.
-        storage.failFolderSyncWith("manifest-0000000000000002");
+        storage.failDirectorySyncWith("manifest-0000000000000002");
         fillLog(6);
         world.settleDown();
 
@@ -238,7 +238,7 @@ class JournalCorruptionTest {
     }
 
     @Test
-    void aDamagedIndexIsRebuiltFromItsSegment() {
+    void aCorruptIndexIsRebuiltFromItsSegment() {
         publish(1);
         publish(2);
         fillLog(6);
@@ -249,7 +249,7 @@ class JournalCorruptionTest {
 
         world.restart();
 
-        assertThat(world.report.damagedStreams()).isZero();
+        assertThat(world.report.corruptStreams()).isZero();
         assertThat(world.owner.missing()).isZero();
         assertThat(world.readAll(1).seen).isEqualTo(PER_STREAM);
         assertThat(world.readAll(2).seen).isEqualTo(PER_STREAM);
@@ -257,12 +257,12 @@ class JournalCorruptionTest {
     }
 
     @Test
-    void aDamagedRecordInASegmentIsReportedWhenItIsRead() {
+    void aCorruptRecordInASegmentIsReportedWhenItIsRead() {
         publish(1);
         fillLog(6);
         world.settleDown();
-        world.damage("segment-", 1, 2, BODY);
-        List<Integer> damaged = new ArrayList<>();
+        world.corrupt("segment-", 1, 2, BODY);
+        List<Integer> corrupt = new ArrayList<>();
         List<Integer> read = new ArrayList<>();
         long[] positions = world.owner.live.get(1L).values().stream()
                 .mapToLong(Long::longValue)
@@ -271,34 +271,34 @@ class JournalCorruptionTest {
 
         world.journal.read(1, positions, new ReadCallback() {
             @Override
-            public void record(int index, int type, ByteBuffer payload) {
+            public void onRecord(int index, int type, ByteBuffer payload) {
                 read.add(index);
             }
 
             @Override
-            public void damaged(int index, String why) {
-                damaged.add(index);
+            public void onCorrupt(int index, String why) {
+                corrupt.add(index);
             }
 
             @Override
-            public void finished() {
+            public void onFinished() {
                 read.add(-1);
             }
         });
         world.journal.readStep();
 
-        assertThat(damaged).containsExactly(1);
+        assertThat(corrupt).containsExactly(1);
         assertThat(read).containsExactly(0, 2, 3, 4, 5, 6, 7, -1);
     }
 
     @Test
     void theOwnerIsToldThatADamagedRecordHasNoPositionAnyMore() {
         publish(1);
-        world.damage("log-", 1, 2, BODY);
+        world.corrupt("log-", 1, 2, BODY);
         fillLog(6);
         world.settleDown();
 
-        assertThat(world.owner.live.get(1L).get(2L)).isEqualTo(Journal.NOWHERE);
+        assertThat(world.owner.live.get(1L).get(2L)).isEqualTo(Journal.NO_POSITION);
         assertThat(world.owner.live.get(1L).get(3L)).matches(Journal::isInSegment);
     }
 
@@ -311,7 +311,7 @@ class JournalCorruptionTest {
 
         world.start();
 
-        assertThat(world.report.isWholeDamaged()).isTrue();
+        assertThat(world.report.hasUnattributedCorruption()).isTrue();
         assertThat(world.readAll(1).seen).isEqualTo(PER_STREAM);
     }
 
@@ -329,12 +329,12 @@ class JournalCorruptionTest {
 
         world.start();
 
-        assertThat(world.report.isWholeDamaged()).isTrue();
+        assertThat(world.report.hasUnattributedCorruption()).isTrue();
         assertThat(world.owner.missing()).isPositive();
     }
 
     @Test
-    void damageOfAllStreamsIsReportedOnlyUntilItsFilesAreReleased() throws Exception {
+    void corruptionOfAllStreamsIsReportedOnlyUntilItsFilesAreReleased() throws Exception {
         publish(1);
         fillLog(3);
         world.journal.close();
@@ -347,8 +347,8 @@ class JournalCorruptionTest {
 
         world.restart();
 
-        assertThat(world.report.isWholeDamaged()).isFalse();
-        assertThat(world.owner.damaged).isEmpty();
+        assertThat(world.report.hasUnattributedCorruption()).isFalse();
+        assertThat(world.owner.corrupt).isEmpty();
         assertThat(world.readAll(1).seen).isEqualTo(PER_STREAM);
     }
 

@@ -51,15 +51,17 @@ class JournalCrashTest {
             });
             owner = new StreamOwner(journal);
             RecoveryReport report = journal.recover(owner);
-            assertThat(report.damagedStreams())
-                    .as("damaged streams, seed %d: %s", seed, owner.damaged)
+            assertThat(report.corruptStreams())
+                    .as("damaged streams, seed %d: %s", seed, owner.corrupt)
                     .isZero();
-            assertThat(report.isWholeDamaged()).as("damage, seed %d", seed).isFalse();
+            assertThat(report.hasUnattributedCorruption())
+                    .as("damage, seed %d", seed)
+                    .isFalse();
             assertThat(owner.missing()).as("missing records, seed %d", seed).isZero();
             assertThat(owner.strays)
                     .as("settles without a message, seed %d", seed)
                     .isZero();
-            journal.setReleaseOwner(owner);
+            journal.setReclaimHandler(owner);
         }
 
         void note(long position, long change) {

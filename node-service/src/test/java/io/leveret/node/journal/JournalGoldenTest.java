@@ -86,7 +86,7 @@ class JournalGoldenTest {
         SteppedJournal world =
                 new SteppedJournal(storage, new JournalSettings(4096, 1, 4096, 1 << 20, 4096, 1 << 30, 1000));
 
-        assertThat(world.report.damagedStreams()).isZero();
+        assertThat(world.report.corruptStreams()).isZero();
         assertThat(world.owner.missing()).isZero();
         assertThat(world.owner.live.get(7L)).containsOnlyKeys(1L, 47L, 48L, 49L, 50L);
         assertThat(world.owner.live.get(8L)).containsOnlyKeys(45L);

@@ -20,7 +20,7 @@ class JournalHandoverTest {
     private static final int BODY = 200;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Random random = new Random(5);
     private SteppedJournal earlier;
@@ -33,11 +33,11 @@ class JournalHandoverTest {
     }
 
     private SteppedJournal open(String name, JournalSettings settings) throws IOException {
-        return new SteppedJournal(new DiskStorage(folder.resolve(name), 16), settings);
+        return new SteppedJournal(new DiskStorage(directory.resolve(name), 16), settings);
     }
 
     private SteppedJournal takeOver(String from, String to) throws IOException {
-        JournalHandover.link(folder.resolve(from), Files.createDirectory(folder.resolve(to)));
+        JournalHandover.link(directory.resolve(from), Files.createDirectory(directory.resolve(to)));
         return open(to, SETTINGS.inherited());
     }
 
@@ -56,7 +56,7 @@ class JournalHandoverTest {
 
     private Map<String, byte[]> files(String name) throws IOException {
         Map<String, byte[]> bytes = new TreeMap<>();
-        try (Stream<Path> files = Files.list(folder.resolve(name))) {
+        try (Stream<Path> files = Files.list(directory.resolve(name))) {
             for (Path each : files.toList()) {
                 bytes.put(each.getFileName().toString(), Files.readAllBytes(each));
             }
@@ -91,8 +91,8 @@ class JournalHandoverTest {
 
         assertThat(later.owner.fingerprint()).isEqualTo(expected);
         assertThat(later.readAll(1).seen).isEqualTo(later.owner.live.get(1L).size());
-        assertThat(later.owner.damaged).isEmpty();
-        assertThat(later.report.cutBytes()).isZero();
+        assertThat(later.owner.corrupt).isEmpty();
+        assertThat(later.report.truncatedBytes()).isZero();
     }
 
     @Test

@@ -19,7 +19,7 @@ class JournalReadBackTest {
         StreamOwner found = new StreamOwner(world.journal);
         owner.forgotten = FORGETFUL;
         CompletableFuture<Void> done = world.journal
-                .readBack(FORGETFUL, found)
+                .replayStream(FORGETFUL, found)
                 .thenRun(() -> owner.inbox.add(() -> owner.takeBack(FORGETFUL, found)))
                 .toCompletableFuture();
         for (int step = 0; owner.forgotten != 0; step++) {
@@ -30,7 +30,7 @@ class JournalReadBackTest {
             world.journal.readStep();
         }
         assertThat(done).isCompleted();
-        assertThat(found.damaged).isEmpty();
+        assertThat(found.corrupt).isEmpty();
         assertThat(found.missing()).isZero();
     }
 

@@ -149,7 +149,7 @@ class JournalReleaseTest {
         assertThat(world.readAll(1).seen).as("readable while the disk is full").isEqualTo(9);
 
         boolean[] isRelieved = {false};
-        world.journal.addRelievedListener(() -> isRelieved[0] = true);
+        world.journal.addCongestionClearedListener(() -> isRelieved[0] = true);
         storage.failForSpace(0);
         world.sync();
 
@@ -228,7 +228,7 @@ class JournalReleaseTest {
         publish(1, 1, 300);
         world.restart();
         world.restart();
-        assertThat(world.report.records() + world.report.stored()).isGreaterThanOrEqualTo(300);
+        assertThat(world.report.records() + world.report.storedRecords()).isGreaterThanOrEqualTo(300);
         assertThat(world.owner.live.get(1L)).hasSize(300);
         assertThat(world.readAll(1).seen).isEqualTo(300);
     }
@@ -236,7 +236,7 @@ class JournalReleaseTest {
     @Test
     void congestionEndsWhenHalfOfTheBufferIsWritten() {
         int[] relieved = {0};
-        world.journal.addRelievedListener(() -> relieved[0]++);
+        world.journal.addCongestionClearedListener(() -> relieved[0]++);
         for (long id = 1; !world.journal.isCongested(); id++) {
             world.owner.publish(1, id, 10_000);
         }

@@ -10,7 +10,7 @@ class JournalSettingsTest {
     @ParameterizedTest
     @CsvSource({"400, 1", "2048, 4", "100000, 8"})
     void theLogTakesAnEighthOfASmallDisk(long mebibytes, int files) {
-        assertThat(JournalSettings.standard(mebibytes << 20, Long.MAX_VALUE).logFilesMax())
+        assertThat(JournalSettings.standard(mebibytes << 20, Long.MAX_VALUE).maxLogFiles())
                 .isEqualTo(files);
     }
 }

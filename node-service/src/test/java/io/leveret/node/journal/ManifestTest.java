@@ -19,11 +19,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ManifestTest {
     private static final int LARGE = 16 << 20;
-    private static final int SOME_PIECES = 7 * CheckpointAppender.PIECE_BYTES / 2;
+    private static final int SOME_PIECES = 7 * CheckpointAppender.CHUNK_BYTES / 2;
     private static final String NAME = "manifest-0000000000000001";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     /** A checkpoint of so many bytes, in pieces of 10,000 bytes. */
     private static CheckpointWriter state(int bytes, byte value) {
@@ -41,7 +41,7 @@ class ManifestTest {
         final Map<Long, Long> states = new TreeMap<>();
 
         @Override
-        public void checkpoint(long stream, CheckpointReader state) {
+        public void onCheckpoint(long stream, CheckpointReader state) {
             long bytes = state.remaining();
             while (state.remaining() > 0) {
                 ByteBuffer piece = state.next();
@@ -53,23 +53,23 @@ class ManifestTest {
         }
 
         @Override
-        public void checkpointLost(long stream) {
+        public void onCheckpointLost(long stream) {
             states.put(stream, -1L);
         }
 
         @Override
-        public boolean stored(long stream, long position, int type, ByteBuffer meta, int payloadBytes) {
+        public boolean onStoredRecord(long stream, long position, int type, ByteBuffer meta, int payloadBytes) {
             return false;
         }
 
         @Override
-        public void record(long stream, long position, int type, ByteBuffer payload) {}
+        public void onRecord(long stream, long position, int type, ByteBuffer payload) {}
 
         @Override
-        public void dropped(long stream) {}
+        public void onDropped(long stream) {}
 
         @Override
-        public void damaged(long stream, String why) {}
+        public void onCorruption(long stream, String why) {}
     }
 
     private static Manifest read(FileStorage storage) throws IOException {
@@ -80,7 +80,7 @@ class ManifestTest {
 
     private static Map<Long, Long> found(Manifest manifest) throws IOException {
         Found found = new Found();
-        manifest.show(new RecoveryStreams(found));
+        manifest.replay(new RecoveryStreams(found));
         return found.states;
     }
 
@@ -88,21 +88,21 @@ class ManifestTest {
     @Test
     void aLargeCheckpointIsNeverInMemoryAsAWhole() throws Exception {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        try (DiskStorage storage = new DiskStorage(folder, 4)) {
+        try (DiskStorage storage = new DiskStorage(directory, 4)) {
             Manifest manifest = new Manifest(storage, new FileWindow());
             long before = threads.getCurrentThreadAllocatedBytes();
             manifest.addCheckpoint(1, 100, 1, state(LARGE, (byte) 1));
             manifest.addSegment(new Manifest.Extent(1, 64, 64));
             manifest.addDrop(2, 50);
-            manifest.addSegmentGone(3);
+            manifest.addSegmentRemoval(3);
             manifest.commit(0);
             assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(LARGE / 2);
 
             before = threads.getCurrentThreadAllocatedBytes();
             CheckpointReader[] shown = new CheckpointReader[1];
-            read(storage).show(new RecoveryStreams(new Found() {
+            read(storage).replay(new RecoveryStreams(new Found() {
                 @Override
-                public void checkpoint(long stream, CheckpointReader state) {
+                public void onCheckpoint(long stream, CheckpointReader state) {
                     shown[0] = state;
                     while (state.remaining() > 0) {
                         state.next();
@@ -130,12 +130,13 @@ class ManifestTest {
     @ParameterizedTest
     @ValueSource(longs = {1L << 30, 1L << 31, 1L << 32, 3L << 32})
     void aManifestCanBeLongerThanAnyNumberOf32BitsSays(long length) throws Exception {
-        try (DiskStorage storage = new DiskStorage(folder, 4)) {
+        try (DiskStorage storage = new DiskStorage(directory, 4)) {
             Manifest manifest = new Manifest(storage, new FileWindow());
             manifest.addCheckpoint(1, 100, 1, state(SOME_PIECES, (byte) 1));
             manifest.commit(0);
         }
-        try (RandomAccessFile file = new RandomAccessFile(folder.resolve(NAME).toFile(), "rw")) {
+        try (RandomAccessFile file =
+                new RandomAccessFile(directory.resolve(NAME).toFile(), "rw")) {
             long end = file.length();
             while (end < length - 1000) {
                 end = skip(file, end, (int) Math.min(1 << 29, length - 1000 - end + 7 & ~7L));
@@ -147,31 +148,32 @@ class ManifestTest {
             file.seek(end);
             file.write(commit.array(), 0, RecordFraming.aligned(RecordFraming.HEADER_BYTES + 16));
         }
-        try (DiskStorage storage = new DiskStorage(folder, 4)) {
+        try (DiskStorage storage = new DiskStorage(directory, 4)) {
             Manifest manifest = read(storage);
             manifest.addCheckpoint(2, 100, 1, state(SOME_PIECES, (byte) 2));
             manifest.commit(7);
-            assertThat(Files.size(folder.resolve(NAME))).isGreaterThan(length);
+            assertThat(Files.size(directory.resolve(NAME))).isGreaterThan(length);
 
             Manifest again = read(storage);
-            assertThat(again.isDamaged()).isFalse();
-            assertThat(again.released()).isEqualTo(7);
+            assertThat(again.isCorrupt()).isFalse();
+            assertThat(again.reclaimedThrough()).isEqualTo(7);
             assertThat(found(again)).isEqualTo(Map.of(1L, (long) SOME_PIECES, 2L, (long) SOME_PIECES));
 
             again.compactIfDue();
             assertThat(found(read(storage))).isEqualTo(Map.of(1L, (long) SOME_PIECES, 2L, (long) SOME_PIECES));
-            assertThat(folder.resolve(NAME)).doesNotExist();
+            assertThat(directory.resolve(NAME)).doesNotExist();
         }
     }
 
     /** Two streams with checkpoints of four pieces each, of which the first one is damaged at an offset. */
-    private Manifest damaged(DiskStorage storage, int offset) throws Exception {
+    private Manifest corrupt(DiskStorage storage, int offset) throws Exception {
         Manifest manifest = new Manifest(storage, new FileWindow());
         manifest.addCheckpoint(1, 100, 1, state(SOME_PIECES, (byte) 1));
         manifest.addCheckpoint(2, 100, 1, state(SOME_PIECES, (byte) 2));
         manifest.commit(0);
-        long start = manifest.checkpoint(1).start();
-        try (RandomAccessFile file = new RandomAccessFile(folder.resolve(NAME).toFile(), "rw")) {
+        long start = manifest.checkpoint(1).stateOffset();
+        try (RandomAccessFile file =
+                new RandomAccessFile(directory.resolve(NAME).toFile(), "rw")) {
             file.seek(start + offset);
             int old = file.read();
             file.seek(start + offset);
@@ -183,42 +185,42 @@ class ManifestTest {
     /** In the payload, in the header of a piece, and in the last one. */
     @ParameterizedTest
     @ValueSource(ints = {200_000, FileWindow.BYTES / 2 + 9, 3 * FileWindow.BYTES / 2 + 100})
-    void aDamagedPieceTakesOnlyTheCheckpointThatItBelongsTo(int offset) throws Exception {
-        try (DiskStorage storage = new DiskStorage(folder, 4)) {
-            damaged(storage, offset);
+    void aCorruptPieceTakesOnlyTheCheckpointThatItBelongsTo(int offset) throws Exception {
+        try (DiskStorage storage = new DiskStorage(directory, 4)) {
+            corrupt(storage, offset);
             Manifest manifest = read(storage);
-            assertThat(manifest.isDamaged()).isFalse();
+            assertThat(manifest.isCorrupt()).isFalse();
             assertThat(found(manifest)).isEqualTo(Map.of(1L, -1L, 2L, (long) SOME_PIECES));
         }
     }
 
     @Test
-    void aDamagedPieceOfAnOldCheckpointDoesNoHarm() throws Exception {
-        try (DiskStorage storage = new DiskStorage(folder, 4)) {
-            Manifest manifest = damaged(storage, FileWindow.BYTES / 2 + 9);
+    void aCorruptPieceOfAnOldCheckpointDoesNoHarm() throws Exception {
+        try (DiskStorage storage = new DiskStorage(directory, 4)) {
+            Manifest manifest = corrupt(storage, FileWindow.BYTES / 2 + 9);
             manifest.addCheckpoint(1, 200, 1, state(10, (byte) 1));
             manifest.commit(0);
             Manifest again = read(storage);
-            assertThat(again.isDamaged()).isFalse();
+            assertThat(again.isCorrupt()).isFalse();
             assertThat(found(again)).isEqualTo(Map.of(1L, 10L, 2L, (long) SOME_PIECES));
         }
     }
 
     @Test
-    void aDamagedCheckpointIsNotCopiedButAskedForAgain() throws Exception {
-        try (DiskStorage storage = new DiskStorage(folder, 4)) {
-            Manifest manifest = damaged(storage, 200_000);
+    void aCorruptCheckpointIsNotCopiedButAskedForAgain() throws Exception {
+        try (DiskStorage storage = new DiskStorage(directory, 4)) {
+            Manifest manifest = corrupt(storage, 200_000);
             for (int i = 0; i < 10; i++) {
                 manifest.addCheckpoint(3, 100 + i, 1, state(SOME_PIECES, (byte) 3));
                 manifest.commit(0);
             }
             manifest.compactIfDue();
-            assertThat(manifest.outdated()).containsExactly(1L);
+            assertThat(manifest.lostCheckpoints()).containsExactly(1L);
             assertThat(found(read(storage))).isEqualTo(Map.of(1L, -1L, 2L, (long) SOME_PIECES, 3L, (long) SOME_PIECES));
 
             manifest.addCheckpoint(1, 200, 1, state(10, (byte) 1));
             manifest.commit(0);
-            assertThat(manifest.outdated()).isEmpty();
+            assertThat(manifest.lostCheckpoints()).isEmpty();
             assertThat(found(read(storage))).containsEntry(1L, 10L);
         }
     }
@@ -226,20 +228,20 @@ class ManifestTest {
     /** A crash came while the checkpoint was written. The one before it counts. */
     @Test
     void aCheckpointWithoutItsLastPieceDoesNotCount() throws Exception {
-        try (DiskStorage storage = new DiskStorage(folder, 4)) {
+        try (DiskStorage storage = new DiskStorage(directory, 4)) {
             Manifest manifest = new Manifest(storage, new FileWindow());
             manifest.addCheckpoint(1, 100, 1, state(10, (byte) 1));
             manifest.commit(3);
-            long end = Files.size(folder.resolve(NAME));
+            long end = Files.size(directory.resolve(NAME));
             manifest.addCheckpoint(1, 200, 1, state(SOME_PIECES, (byte) 1));
             manifest.commit(4);
-            for (long cut = end; cut < Files.size(folder.resolve(NAME)); cut += 50_000) {
-                Path copy = Files.createDirectory(folder.resolve("cut-" + cut));
-                Files.copy(folder.resolve(NAME), copy.resolve(NAME));
+            for (long cut = end; cut < Files.size(directory.resolve(NAME)); cut += 50_000) {
+                Path copy = Files.createDirectory(directory.resolve("cut-" + cut));
+                Files.copy(directory.resolve(NAME), copy.resolve(NAME));
                 try (DiskStorage torn = new DiskStorage(copy, 4)) {
                     torn.open(NAME).truncate(cut);
                     Manifest found = read(torn);
-                    assertThat(found.released()).isEqualTo(3);
+                    assertThat(found.reclaimedThrough()).isEqualTo(3);
                     assertThat(found(found)).isEqualTo(Map.of(1L, 10L));
                     assertThat(Files.size(copy.resolve(NAME))).isEqualTo(end);
                 }

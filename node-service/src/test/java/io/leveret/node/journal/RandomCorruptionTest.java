@@ -29,8 +29,8 @@ class RandomCorruptionTest {
     private record Hit(String file, long from, long until) {
         boolean isOn(long position, int bodyBytes) {
             String name = Positions.isInSegment(position)
-                    ? Segment.dataName(Positions.file(position))
-                    : WalFile.name(Positions.file(position));
+                    ? Segment.dataName(Positions.fileNumber(position))
+                    : WalFile.name(Positions.fileNumber(position));
             long start = Positions.offset(position);
             long end = start + RecordFraming.HEADER_BYTES + 12 + bodyBytes;
             return name.equals(file) && start < until && end > from;
@@ -39,7 +39,7 @@ class RandomCorruptionTest {
 
     private static final class World {
         final Random random;
-        final Path folder;
+        final Path directory;
         final SteppedJournal journal;
         final Map<Long, Map<Long, Integer>> sizes = new HashMap<>();
         /** The streams that have an owner. One that is removed and added again has a new number. */
@@ -47,12 +47,12 @@ class RandomCorruptionTest {
 
         long nextStream;
 
-        World(long seed, Path folder) throws IOException {
+        World(long seed, Path directory) throws IOException {
             random = new Random(seed);
-            this.folder = folder;
+            this.directory = directory;
             JournalSettings settings = new JournalSettings(
                     4096 << random.nextInt(4), 1 + random.nextInt(4), 8192, 1 << 20, 16384, 1 << 30, 1000);
-            journal = new SteppedJournal(new DiskStorage(folder, 20), settings);
+            journal = new SteppedJournal(new DiskStorage(directory, 20), settings);
             for (int i = 1 + random.nextInt(20); i > 0; i--) {
                 streams.add(++nextStream);
             }
@@ -81,9 +81,9 @@ class RandomCorruptionTest {
             }
         }
 
-        Hit damage() throws IOException {
+        Hit corrupt() throws IOException {
             List<Path> files;
-            try (Stream<Path> all = Files.list(folder)) {
+            try (Stream<Path> all = Files.list(directory)) {
                 files = all.filter(each -> each.getFileName().toString().matches("(log|segment|index|manifest)-.*"))
                         .sorted()
                         .toList();
@@ -145,16 +145,16 @@ class RandomCorruptionTest {
     }
 
     @Test
-    void everyMessageThatWasNotHitIsReadBack(@TempDir Path folder) throws IOException {
+    void everyMessageThatWasNotHitIsReadBack(@TempDir Path directory) throws IOException {
         long first = Long.getLong("damage.seed", SourceHash.value());
         System.out.println("damage.seed=" + first);
         for (long seed = first; seed < first + RUNS; seed++) {
-            run(seed, folder.resolve("" + seed));
+            run(seed, directory.resolve("" + seed));
         }
     }
 
-    private static void run(long seed, Path folder) throws IOException {
-        World world = new World(seed, folder);
+    private static void run(long seed, Path directory) throws IOException {
+        World world = new World(seed, directory);
         for (int action = world.random.nextInt(800); action >= 0; action--) {
             world.act();
         }
@@ -163,7 +163,7 @@ class RandomCorruptionTest {
         if (isStopped) {
             world.journal.journal.close();
         }
-        Hit hit = world.damage();
+        Hit hit = world.corrupt();
         Map<Long, List<Long>> expected = world.unharmed(hit);
         String context = "-Ddamage.seed=" + seed + ", " + hit + (isStopped ? " after a stop" : " after a kill");
 

@@ -93,7 +93,7 @@ final class SimulatedStorage implements FileStorage {
     }
 
     /** While a file of this name exists, an fsync of the folder fails. */
-    void failFolderSyncWith(String name) {
+    void failDirectorySyncWith(String name) {
         unsyncable = name;
     }
 
@@ -144,7 +144,7 @@ final class SimulatedStorage implements FileStorage {
     }
 
     @Override
-    public void syncFolder() throws FsyncFailedException {
+    public void syncDirectory() throws FsyncFailedException {
         operation();
         if (names.containsKey(unsyncable)) {
             throw new FsyncFailedException("folder", new IOException("No space left on device"));

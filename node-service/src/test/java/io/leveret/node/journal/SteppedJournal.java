@@ -25,7 +25,7 @@ final class SteppedJournal {
         journal = new FileJournal(storage, settings, new ManualClock(), (what, cause) -> fatal.add(what));
         owner = new StreamOwner(journal);
         report = journal.recover(owner);
-        journal.setReleaseOwner(owner);
+        journal.setReclaimHandler(owner);
     }
 
     /** The files, if they are simulated. */
@@ -71,7 +71,7 @@ final class SteppedJournal {
     }
 
     /** Changes a byte in the body of a message, in the file that holds it. */
-    void damage(String prefix, long stream, long id, int bodyBytes) {
+    void corrupt(String prefix, long stream, long id, int bodyBytes) {
         byte[] body = StreamOwner.body(stream, id, bodyBytes);
         for (String name : simulated().list()) {
             byte[] bytes = simulated().bytes(name);

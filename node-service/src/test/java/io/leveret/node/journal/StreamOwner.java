@@ -26,7 +26,7 @@ final class StreamOwner implements ReclaimHandler, RecoveryVisitor {
     final Map<Long, Set<Long>> wanted = new HashMap<>();
 
     final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
-    final Map<Long, String> damaged = new HashMap<>();
+    final Map<Long, String> corrupt = new HashMap<>();
     /** Streams whose last checkpoint is unreadable, so that any stored message may be live. */
     private final Set<Long> withoutCheckpoint = new HashSet<>();
     /** The stream whose state the owner has lost and waits for; 0 for none. */
@@ -114,29 +114,30 @@ final class StreamOwner implements ReclaimHandler, RecoveryVisitor {
     // ---- ReclaimHandler
 
     @Override
-    public void release(ReclaimRequest release) {
+    public void onReclaimRequest(ReclaimRequest reclaimRequest) {
         inbox.add(() -> {
-            if (release.stream() == forgotten) {
-                postponed.add(release);
+            if (reclaimRequest.stream() == forgotten) {
+                postponed.add(reclaimRequest);
                 return;
             }
-            TreeMap<Long, Long> ids = live.get(release.stream());
+            TreeMap<Long, Long> ids = live.get(reclaimRequest.stream());
             if (ids == null) {
-                release.forget();
+                reclaimRequest.dropStream();
                 return;
             }
             long[] inRange = ids.values().stream()
                     .mapToLong(Long::longValue)
-                    .filter(release::covers)
+                    .filter(reclaimRequest::covers)
                     .toArray();
             ByteBuffer state = ByteBuffer.allocate(ids.size() * 8);
             ids.keySet().forEach(state::putLong);
-            release.answer(() -> inRange, sink -> sink.accept(state.duplicate().flip()));
+            reclaimRequest.respond(
+                    () -> inRange, sink -> sink.accept(state.duplicate().flip()));
         });
     }
 
     @Override
-    public void moved(long stream, long[] from, long[] to, Runnable done) {
+    public void onRecordsMoved(long stream, long[] from, long[] to, Runnable done) {
         inbox.add(() -> {
             if (stream == forgotten) {
                 done.run();
@@ -162,14 +163,14 @@ final class StreamOwner implements ReclaimHandler, RecoveryVisitor {
         live.put(stream, found.live.getOrDefault(stream, new TreeMap<>()));
         sizes.put(stream, found.sizes.getOrDefault(stream, new HashMap<>()));
         forgotten = 0;
-        postponed.forEach(this::release);
+        postponed.forEach(this::onReclaimRequest);
         postponed.clear();
     }
 
     // ---- RecoveryVisitor
 
     @Override
-    public void checkpoint(long stream, CheckpointReader state) {
+    public void onCheckpoint(long stream, CheckpointReader state) {
         Set<Long> ids = new HashSet<>();
         while (state.remaining() > 0) {
             ByteBuffer piece = state.next();
@@ -182,7 +183,7 @@ final class StreamOwner implements ReclaimHandler, RecoveryVisitor {
     }
 
     @Override
-    public boolean stored(long stream, long position, int type, ByteBuffer meta, int payloadBytes) {
+    public boolean onStoredRecord(long stream, long position, int type, ByteBuffer meta, int payloadBytes) {
         long id = meta.getLong();
         int bodyBytes = meta.getInt();
         if (payloadBytes != 12 + bodyBytes) {
@@ -202,7 +203,7 @@ final class StreamOwner implements ReclaimHandler, RecoveryVisitor {
     }
 
     @Override
-    public void record(long stream, long position, int type, ByteBuffer payload) {
+    public void onRecord(long stream, long position, int type, ByteBuffer payload) {
         TreeMap<Long, Long> ids = live.computeIfAbsent(stream, key -> new TreeMap<>());
         long id = payload.getLong();
         if (type == PUBLISHED) {
@@ -214,21 +215,21 @@ final class StreamOwner implements ReclaimHandler, RecoveryVisitor {
     }
 
     @Override
-    public void dropped(long stream) {
+    public void onDropped(long stream) {
         live.remove(stream);
         wanted.remove(stream);
-        damaged.remove(stream);
+        corrupt.remove(stream);
         withoutCheckpoint.remove(stream);
     }
 
     @Override
-    public void checkpointLost(long stream) {
+    public void onCheckpointLost(long stream) {
         withoutCheckpoint.add(stream);
     }
 
     @Override
-    public void damaged(long stream, String why) {
-        damaged.put(stream, why);
+    public void onCorruption(long stream, String why) {
+        corrupt.put(stream, why);
     }
 
     /** After a recovery: the number of messages that a checkpoint names and that have no record. */

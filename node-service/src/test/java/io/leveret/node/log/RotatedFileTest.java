@@ -18,7 +18,7 @@ class RotatedFileTest {
     private final LoggerContext context = new LoggerContext();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private RotatedFile open(Path path) {
         context.setMDCAdapter(new LogbackMDCAdapter());
@@ -35,33 +35,33 @@ class RotatedFileTest {
 
     @Test
     void fiveOlderFilesAreKept() throws IOException {
-        RotatedFile file = open(folder.resolve("a%2Flog"));
+        RotatedFile file = open(directory.resolve("a%2Flog"));
         for (int i = 0; i < 8; i++) {
             file.rotate();
             write(file, "line " + i);
         }
         file.stop();
 
-        assertThat(folder.resolve("a%2Flog")).hasContent("line 7");
-        assertThat(folder.resolve("a%2Flog.5")).hasContent("line 2");
-        assertThat(folder.resolve("a%2Flog.6")).doesNotExist();
+        assertThat(directory.resolve("a%2Flog")).hasContent("line 7");
+        assertThat(directory.resolve("a%2Flog.5")).hasContent("line 2");
+        assertThat(directory.resolve("a%2Flog.6")).doesNotExist();
     }
 
     @Test
     void aFileThatAToolHasMovedIsLeftAlone() throws IOException {
-        RotatedFile file = open(folder.resolve("a%2Flog"));
+        RotatedFile file = open(directory.resolve("a%2Flog"));
         write(file, "before");
-        Files.move(folder.resolve("a%2Flog"), folder.resolve("a%2Flog.1"));
+        Files.move(directory.resolve("a%2Flog"), directory.resolve("a%2Flog.1"));
         file.rotate();
         write(file, "after");
         file.stop();
 
-        assertThat(folder.resolve("a%2Flog.1")).hasContent("before");
-        assertThat(folder.resolve("a%2Flog")).hasContent("after");
+        assertThat(directory.resolve("a%2Flog.1")).hasContent("before");
+        assertThat(directory.resolve("a%2Flog")).hasContent("after");
     }
 
     @Test
     void aFileThatCannotBeWrittenIsRefused() {
-        assertThatThrownBy(() -> open(folder)).hasMessageStartingWith("LEVERET_LOG_FILE: cannot write " + folder);
+        assertThatThrownBy(() -> open(directory)).hasMessageStartingWith("LEVERET_LOG_FILE: cannot write " + directory);
     }
 }

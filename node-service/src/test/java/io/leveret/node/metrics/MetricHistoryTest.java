@@ -26,13 +26,13 @@ class MetricHistoryTest {
     private void read(long everyMillis, long... totals) {
         for (long total : totals) {
             pass(everyMillis);
-            rates.note("q", MetricHistory.UNACKED, total);
-            rates.count(new HashMap<>(), "q", MessageStats.Counter.PUBLISH, total);
+            rates.recordForChart("q", MetricHistory.UNACKED, total);
+            rates.recordMessageCounter(new HashMap<>(), "q", MessageStats.Counter.PUBLISH, total);
         }
     }
 
     private MetricHistory past() {
-        return rates.past(Kind.QUEUE, "q", new Window(50, 10));
+        return rates.history(Kind.QUEUE, "q", new Window(50, 10));
     }
 
     @Test
@@ -56,7 +56,7 @@ class MetricHistoryTest {
         read(10_000, 9_000, 9_010, 9_020);
         pass(10_000);
         assertThat(past().rates("publish")).containsExactly(null, null, 1.0, 1.0, null);
-        assertThat(past().levels(MetricHistory.UNACKED)).containsExactly(null, null, 9_010.0, 9_020.0, null);
+        assertThat(past().gaugeValues(MetricHistory.UNACKED)).containsExactly(null, null, 9_010.0, 9_020.0, null);
     }
 
     @Test
@@ -71,7 +71,7 @@ class MetricHistoryTest {
         for (int round = 0; round < 20; round++) {
             pass(5_000);
             for (int queue = 0; queue < 50_000; queue++) {
-                rates.note(Integer.toString(queue), MetricHistory.UNACKED, round);
+                rates.recordForChart(Integer.toString(queue), MetricHistory.UNACKED, round);
             }
         }
         read(10_000, 10, 20, 30);

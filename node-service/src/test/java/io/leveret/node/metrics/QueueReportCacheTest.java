@@ -32,8 +32,8 @@ class QueueReportCacheTest {
 
     @Test
     void theUsedOnesOfManyQueuesAreKeptForAWhile() {
-        recent.keep(queues(QueueReportCache.FEW + 1));
-        clock.advanceNanos(QueueReportCache.AGE_NANOS_MAX);
+        recent.update(queues(QueueReportCache.CACHING_THRESHOLD + 1));
+        clock.advanceNanos(QueueReportCache.MAX_AGE_NANOS);
         assertThat(recent.get()).extracting(QueueReport::name).containsExactly("q0", "q7");
         clock.advanceNanos(1);
         assertThat(recent.get()).isNull();
@@ -41,8 +41,8 @@ class QueueReportCacheTest {
 
     @Test
     void fewQueuesAreAlwaysReadAgain() {
-        recent.keep(queues(QueueReportCache.FEW + 1));
-        recent.keep(queues(QueueReportCache.FEW));
+        recent.update(queues(QueueReportCache.CACHING_THRESHOLD + 1));
+        recent.update(queues(QueueReportCache.CACHING_THRESHOLD));
         assertThat(recent.get()).isNull();
     }
 }

@@ -15,7 +15,7 @@ class RatesTest {
     private final Rates rates = new Rates(new MetricSampleStore(clock, 3), clock, Map.of());
 
     private double look(String object, long value) {
-        return rates.counter(Window.Figures.MESSAGE_RATES, object, "publish", value)
+        return rates.recordCounter(Window.Figures.MESSAGE_RATES, object, "publish", value)
                 .rate();
     }
 
@@ -64,8 +64,8 @@ class RatesTest {
     }
 
     private Samples samples(long value) {
-        Rates withSamples = rates.with(Map.of(Window.Figures.LENGTHS, new Window(30, 10)));
-        Rate rate = withSamples.gauge(Window.Figures.LENGTHS, "queue", "messages", value);
+        Rates withSamples = rates.withWindows(Map.of(Window.Figures.LENGTHS, new Window(30, 10)));
+        Rate rate = withSamples.recordGauge(Window.Figures.LENGTHS, "queue", "messages", value);
         assertThat(rate.samples()).isNotNull();
         return rate.samples();
     }
@@ -89,7 +89,7 @@ class RatesTest {
         look("a", 0);
         pass(10);
         assertThat(look("a", 1000)).isEqualTo(100);
-        rates.forgetPast();
+        rates.resetHistory();
         assertThat(look("a", 1000)).isZero();
         pass(10);
         assertThat(look("a", 1050)).isEqualTo(5);

@@ -11,9 +11,9 @@ class SeriesTest {
     private final Series series = new Series(0);
 
     /** Each value is its own time. */
-    private void count(long from, long to, long every, GrowthPolicy room) {
+    private void count(long from, long to, long every, GrowthPolicy growthPolicy) {
         for (long time = from + every; time <= to; time += every) {
-            series.add(time - every, time, time, room);
+            series.add(time - every, time, time, growthPolicy);
         }
     }
 
@@ -22,32 +22,32 @@ class SeriesTest {
     void anHourIsKeptHoweverOftenTheFigureIsRead(long every) {
         count(0, 7_200_000, every, GrowthPolicy.GROW);
         for (long time = 3_600_000; time <= 7_200_000; time += 1_000) {
-            assertThat(series.at(time)).isBetween(time - (time > 6_610_000 ? 10_000 : 60_000), time);
+            assertThat(series.valueAt(time)).isBetween(time - (time > 6_610_000 ? 10_000 : 60_000), time);
         }
-        assertThat(series.room()).isLessThanOrEqualTo(Series.CHANGES_MAX);
+        assertThat(series.capacity()).isLessThanOrEqualTo(Series.MAX_POINTS);
     }
 
     @Test
     void whatDoesNotChangeTakesNoRoom() {
         series.add(0, 3_000, 0, GrowthPolicy.GROW);
-        assertThat(series.room()).isZero();
-        assertThat(series.at(2_000)).isZero();
+        assertThat(series.capacity()).isZero();
+        assertThat(series.valueAt(2_000)).isZero();
     }
 
     @Test
     void aSeriesThatGivesMemoryBackKnowsWhatItHasForgotten() {
         count(0, 300_000, 5_000, GrowthPolicy.GROW);
         count(300_000, 400_000, 5_000, GrowthPolicy.SHRINK);
-        assertThat(series.room()).isEqualTo(4);
-        assertThat(series.forgottenUntil()).isEqualTo(385_000);
-        assertThat(series.at(390_000)).isEqualTo(390_000);
-        assertThat(series.at(0)).as("the oldest value known").isEqualTo(380_000);
+        assertThat(series.capacity()).isEqualTo(4);
+        assertThat(series.retainedSince()).isEqualTo(385_000);
+        assertThat(series.valueAt(390_000)).isEqualTo(390_000);
+        assertThat(series.valueAt(0)).as("the oldest value known").isEqualTo(380_000);
     }
 
     @Test
     void aSeriesWithoutRoomHasTheLastValue() {
         count(0, 20_000, 5_000, GrowthPolicy.KEEP);
-        assertThat(series.room()).isZero();
-        assertThat(series.at(20_000)).isEqualTo(20_000);
+        assertThat(series.capacity()).isZero();
+        assertThat(series.valueAt(20_000)).isEqualTo(20_000);
     }
 }

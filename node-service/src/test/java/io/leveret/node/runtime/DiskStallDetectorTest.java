@@ -34,29 +34,29 @@ class DiskStallDetectorTest {
     private void pass(long seconds) {
         for (long end = millis + 1000 * seconds; millis < end; ) {
             millis += LOOK_MILLIS;
-            deadline.look();
+            deadline.checkForStall();
         }
     }
 
     @Test
     void anOperationBeyondTheDeadlineMeansThatTheDiskHangsUntilItEnds() {
-        DiskStallDetector.Operation fsync = deadline.begin("an fsync", "a file");
+        DiskStallDetector.Operation fsync = deadline.startOperation("an fsync", "a file");
         pass(9);
-        assertThat(deadline.isHanging()).isFalse();
+        assertThat(deadline.isStalled()).isFalse();
         pass(2);
-        assertThat(deadline.isHanging()).isTrue();
+        assertThat(deadline.isStalled()).isTrue();
         pass(600);
         assertThat(heard).containsExactly(true);
         fsync.end();
         pass(3);
-        assertThat(deadline.isHanging()).isFalse();
+        assertThat(deadline.isStalled()).isFalse();
         assertThat(heard).containsExactly(true, false);
     }
 
     @Test
     void manyShortOperationsAreNoHang() {
         for (int i = 0; i < 100; i++) {
-            DiskStallDetector.Operation write = deadline.begin("a write", "a file");
+            DiskStallDetector.Operation write = deadline.startOperation("a write", "a file");
             pass(1);
             write.end();
         }
@@ -66,7 +66,7 @@ class DiskStallDetectorTest {
     @Test
     void aDiskThatTakesLongForEachOperationDoesNotFlap() {
         for (int i = 0; i < 20; i++) {
-            DiskStallDetector.Operation write = deadline.begin("a write", "a file");
+            DiskStallDetector.Operation write = deadline.startOperation("a write", "a file");
             pass(11);
             write.end();
         }
@@ -75,7 +75,7 @@ class DiskStallDetectorTest {
 
     @Test
     void theDiskIsNotBlamedForTheTimeInWhichTheProcessWasFrozen() {
-        DiskStallDetector.Operation write = deadline.begin("a write", "a file");
+        DiskStallDetector.Operation write = deadline.startOperation("a write", "a file");
         pass(1);
         millis += Duration.ofMinutes(5).toMillis();
         pass(1);

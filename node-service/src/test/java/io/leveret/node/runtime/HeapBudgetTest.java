@@ -35,7 +35,7 @@ class HeapBudgetTest {
     void allSharesFitTogether(long mebibytes) {
         long heap = mebibytes << 20;
         long shares = EnumSet.complementOf(EnumSet.copyOf(NOT_ADDED)).stream()
-                .mapToLong(each -> each.of(heap))
+                .mapToLong(each -> each.bytesFor(heap))
                 .sum();
 
         assertThat(EMPTY_NODE_BYTES + shares).isLessThan(heap);
@@ -46,13 +46,14 @@ class HeapBudgetTest {
     void objectsAloneRaiseNoMemoryAlarm(long mebibytes) {
         long heap = mebibytes << 20;
 
-        assertThat(EMPTY_NODE_BYTES + HeapBudget.OBJECTS.of(heap)).isLessThan(heap * 4 / 5);
+        assertThat(EMPTY_NODE_BYTES + HeapBudget.OBJECTS.bytesFor(heap)).isLessThan(heap * 4 / 5);
     }
 
     @ParameterizedTest
     @CsvSource({"0,64", "128,64", "144,48", "160,32", "300,32"})
     void thePoolGivesWayToObjects(long objectMebibytes, long poolMebibytes) {
-        assertThat(HeapBudget.messagesBeside(objectMebibytes << 20, 256 << 20)).isEqualTo(poolMebibytes << 20);
+        assertThat(HeapBudget.messagePoolLimit(objectMebibytes << 20, 256 << 20))
+                .isEqualTo(poolMebibytes << 20);
     }
 
     @ParameterizedTest
@@ -68,8 +69,8 @@ class HeapBudgetTest {
         long heap = 256 << 20;
         long other = otherMebibytes << 20;
         for (HeapBudget each : OF_OBJECTS) {
-            assertThat(each.beside(other, heap)).isEqualTo(Math.min(128 << 20, (160 << 20) - other));
-            assertThat(each.beside(heap, heap)).as("beside too much").isEqualTo(32 << 20);
+            assertThat(each.limitGivenUsage(other, heap)).isEqualTo(Math.min(128 << 20, (160 << 20) - other));
+            assertThat(each.limitGivenUsage(heap, heap)).as("beside too much").isEqualTo(32 << 20);
         }
     }
 }

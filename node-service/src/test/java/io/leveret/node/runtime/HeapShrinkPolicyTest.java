@@ -18,7 +18,7 @@ class HeapShrinkPolicyTest {
         List<Integer> found = new ArrayList<>();
         for (int period = 1; period <= periods; period++) {
             cpuNanos += cpuNanosEach;
-            if (times.isTimeToShrink(new HeapShrinkPolicy.Sample(cpuNanos, 100, heapBytes))) {
+            if (times.onSample(new HeapShrinkPolicy.Sample(cpuNanos, 100, heapBytes))) {
                 found.add(period);
             }
         }

@@ -25,8 +25,8 @@ public final class HeldTimers implements SerialExecutor {
     }
 
     @Override
-    public boolean isInside() {
-        return loop.isInside();
+    public boolean inExecutor() {
+        return loop.inExecutor();
     }
 
     @Override

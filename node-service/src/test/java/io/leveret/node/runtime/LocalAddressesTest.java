@@ -44,7 +44,7 @@ class LocalAddressesTest {
         }
 
         @Override
-        public boolean isHere(InetAddress address) {
+        public boolean isLocal(InetAddress address) {
             return HERE.contains(address.getHostAddress());
         }
 

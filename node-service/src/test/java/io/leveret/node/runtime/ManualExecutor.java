@@ -32,7 +32,7 @@ public final class ManualExecutor implements SerialExecutor, NodeClock {
     }
 
     @Override
-    public boolean isInside() {
+    public boolean inExecutor() {
         return depth > 0;
     }
 
@@ -43,7 +43,7 @@ public final class ManualExecutor implements SerialExecutor, NodeClock {
 
     @Override
     public void atEndOfBatch(Runnable task) {
-        assertInside();
+        assertInExecutor();
         endOfBatch.add(task);
     }
 

@@ -28,7 +28,7 @@ class MemoryMonitorTest {
         }
 
         @Override
-        public long heapBytesMax() {
+        public long maxHeapBytes() {
             return heapMax;
         }
 
@@ -38,7 +38,7 @@ class MemoryMonitorTest {
         }
 
         @Override
-        public long oldBytes() {
+        public long oldGenBytes() {
             return old;
         }
 

@@ -23,12 +23,12 @@ class MessagePoolTest {
     private Share bridge(String name) {
         return pool.share(Use.BRIDGES, new MessagePool.Holder() {
             @Override
-            public void room() {
+            public void onCapacityAvailable() {
                 told.add(name + " has room");
             }
 
             @Override
-            public void starved(boolean isStarved) {
+            public void onStarvationChanged(boolean isStarved) {
                 told.add(name + (isStarved ? " is starved" : " is not starved"));
             }
         });
@@ -36,7 +36,7 @@ class MessagePoolTest {
 
     private static long fill(Share share, long bytes) {
         long taken = 0;
-        while (share.tryTake(bytes)) {
+        while (share.tryAcquire(bytes)) {
             taken += bytes;
         }
         return taken;
@@ -61,7 +61,7 @@ class MessagePoolTest {
         EnumSet.complementOf(EnumSet.of(use)).forEach(this::crowd);
 
         assertThat(fill(pool.share(use), 1_000)).isGreaterThan(MIB / 2);
-        assertThat(pool.share(use).tryTake(16 * MIB)).isTrue();
+        assertThat(pool.share(use).tryAcquire(16 * MIB)).isTrue();
     }
 
     @Test
@@ -70,7 +70,7 @@ class MessagePoolTest {
             fill(bridge("stuck"), MIB);
         }
 
-        assertThat(bridge("large").hasRoom(8 * MIB)).isTrue();
+        assertThat(bridge("large").checkCapacity(8 * MIB)).isTrue();
         assertThat(fill(bridge("small"), 1_000)).isGreaterThan(30_000);
     }
 
@@ -78,15 +78,15 @@ class MessagePoolTest {
     void noNumberOfStuckHoldersStopsASmallMessage() {
         crowd(Use.BRIDGES);
 
-        assertThat(bridge("small").tryTake(MessagePool.SMALL_BYTES)).isTrue();
+        assertThat(bridge("small").tryAcquire(MessagePool.SMALL_BYTES)).isTrue();
     }
 
     @Test
     void aMessageLargerThanThePoolPassesAloneAndStarvesNobody() {
-        assertThat(bridge("huge").tryTake(128 * MIB)).isTrue();
+        assertThat(bridge("huge").tryAcquire(128 * MIB)).isTrue();
 
-        assertThat(bridge("other").tryTake(MIB)).isTrue();
-        assertThat(bridge("second").tryTake(128 * MIB)).isFalse();
+        assertThat(bridge("other").tryAcquire(MIB)).isTrue();
+        assertThat(bridge("second").tryAcquire(128 * MIB)).isFalse();
     }
 
     @Test
@@ -103,15 +103,15 @@ class MessagePoolTest {
     @Test
     void aHolderWithNothingHearsWhenAnotherOneCloses() {
         Share first = bridge("first");
-        first.take(40 * MIB);
+        first.forceAcquire(40 * MIB);
         Share late = bridge("late");
-        assertThat(late.tryTake(40 * MIB)).isFalse();
+        assertThat(late.tryAcquire(40 * MIB)).isFalse();
 
         first.close();
 
         assertThat(told).containsExactly("late is starved", "late is not starved", "late has room");
-        assertThat(late.tryTake(40 * MIB)).isTrue();
-        assertThat(first.tryTake(1)).isFalse();
+        assertThat(late.tryAcquire(40 * MIB)).isTrue();
+        assertThat(first.tryAcquire(1)).isFalse();
     }
 
     @Test
@@ -182,7 +182,7 @@ class MessagePoolTest {
                 }
             } else {
                 long bytes = 8 * MIB >> random.nextInt(12);
-                boolean isTaken = shares.get(i).tryTake(bytes);
+                boolean isTaken = shares.get(i).tryAcquire(bytes);
                 own[i] += isTaken ? bytes : 0;
                 wanted[i] = isTaken ? 0 : bytes;
             }
@@ -193,16 +193,16 @@ class MessagePoolTest {
     void holdersThatCannotWaitShareWhatTheirUseHas() {
         Share one = pool.share(Use.REQUESTS);
         Share two = pool.share(Use.REQUESTS);
-        assertThat(one.takeOrRefuse(30 * MIB, true)).isTrue();
-        assertThat(two.takeOrRefuse(2 * MIB, true)).isTrue();
-        assertThat(two.takeOrRefuse(1, true)).isFalse();
+        assertThat(one.acquireOrRefuse(30 * MIB, true)).isTrue();
+        assertThat(two.acquireOrRefuse(2 * MIB, true)).isTrue();
+        assertThat(two.acquireOrRefuse(1, true)).isFalse();
 
         one.close();
 
-        assertThat(one.takeOrRefuse(1, true)).as("it has ended").isFalse();
-        assertThat(two.takeOrRefuse(500 * MIB, false)).isFalse();
-        assertThat(two.takeOrRefuse(500 * MIB, true)).as("alone").isTrue();
-        assertThat(pool.share(Use.REQUESTS).takeOrRefuse(1, true)).isFalse();
+        assertThat(one.acquireOrRefuse(1, true)).as("it has ended").isFalse();
+        assertThat(two.acquireOrRefuse(500 * MIB, false)).isFalse();
+        assertThat(two.acquireOrRefuse(500 * MIB, true)).as("alone").isTrue();
+        assertThat(pool.share(Use.REQUESTS).acquireOrRefuse(1, true)).isFalse();
     }
 
     @Test

@@ -11,10 +11,10 @@ class RecentItemsTest {
         RecentItems<String> recent = new RecentItems<>(4, String::length);
         List.of("a", "b", "c", "ddd").forEach(recent::add);
 
-        assertThat(recent.from(1)).isEqualTo(new RecentItems.Slice<>(List.of("c", "ddd"), 1, 4));
-        assertThat(recent.last(1)).isEqualTo(new RecentItems.Slice<>(List.of("ddd"), 0, 4));
-        assertThat(recent.last(50).missed()).isEqualTo(2);
+        assertThat(recent.readFrom(1)).isEqualTo(new RecentItems.Slice<>(List.of("c", "ddd"), 1, 4));
+        assertThat(recent.readLast(1)).isEqualTo(new RecentItems.Slice<>(List.of("ddd"), 0, 4));
+        assertThat(recent.readLast(50).missed()).isEqualTo(2);
         recent.add("too heavy");
-        assertThat(recent.from(4)).isEqualTo(new RecentItems.Slice<>(List.of(), 1, 5));
+        assertThat(recent.readFrom(4)).isEqualTo(new RecentItems.Slice<>(List.of(), 1, 5));
     }
 }

@@ -8,7 +8,7 @@ public final class RecordedFaults implements FaultHandler {
     private final Queue<AssertionError> faults = new ConcurrentLinkedQueue<>();
 
     @Override
-    public void fatal(String what, Throwable cause) {
+    public void onFatalError(String what, Throwable cause) {
         faults.add(new AssertionError(what, cause));
     }
 

@@ -15,38 +15,38 @@ import org.junit.jupiter.api.io.TempDir;
 /** Atomic files, folder locks and the disk alarm. */
 class RuntimeFilesTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void anAtomicFileHoldsItsLastContentAndLeavesNoOtherFile() throws Exception {
-        AtomicFile file = new AtomicFile(folder.resolve("boot"));
+        AtomicFile file = new AtomicFile(directory.resolve("boot"));
         assertThat(file.read()).isEmpty();
         file.write(new byte[] {1, 2, 3});
         file.write(new byte[] {4});
-        assertThat(new AtomicFile(folder.resolve("boot")).read()).contains(new byte[] {4});
-        try (Stream<Path> files = Files.list(folder)) {
-            assertThat(files).containsExactly(folder.resolve("boot"));
+        assertThat(new AtomicFile(directory.resolve("boot")).read()).contains(new byte[] {4});
+        try (Stream<Path> files = Files.list(directory)) {
+            assertThat(files).containsExactly(directory.resolve("boot"));
         }
     }
 
     @Test
     void aTemporaryFileLeftByACrashIsIgnored() throws Exception {
-        Files.write(folder.resolve("boot.tmp"), new byte[] {9, 9, 9, 9});
-        AtomicFile file = new AtomicFile(folder.resolve("boot"));
+        Files.write(directory.resolve("boot.tmp"), new byte[] {9, 9, 9, 9});
+        AtomicFile file = new AtomicFile(directory.resolve("boot"));
         assertThat(file.read()).isEmpty();
         file.write(new byte[] {1});
         assertThat(file.read()).contains(new byte[] {1});
     }
 
     @Test
-    void aFolderCanBeLockedOnlyOnceAtATime() throws Exception {
-        Path data = folder.resolve("data/node");
-        DirectoryLock lock = DirectoryLock.take(data);
-        assertThatThrownBy(() -> DirectoryLock.take(data))
+    void aDirectoryCanBeLockedOnlyOnceAtATime() throws Exception {
+        Path data = directory.resolve("data/node");
+        DirectoryLock lock = DirectoryLock.acquire(data);
+        assertThatThrownBy(() -> DirectoryLock.acquire(data))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("locked by another node");
         lock.close();
-        DirectoryLock.take(data).close();
+        DirectoryLock.acquire(data).close();
     }
 
     @Test
@@ -60,7 +60,7 @@ class RuntimeFilesTest {
             watch.check();
         }
         assertThat(heard).containsExactly("true 499", "false 550");
-        watch.setLowBytes(2000);
+        watch.setLimitBytes(2000);
         watch.check();
         assertThat(watch.isLow()).isTrue();
     }
@@ -84,8 +84,9 @@ class RuntimeFilesTest {
     }
 
     @Test
-    void theNamesOfNewFoldersAreDurable() throws Exception {
-        assertThat(Fsyncs.during(() -> FileTree.createFolders(folder.resolve("data/journal"))))
-                .containsSubsequence(folder.toString(), folder.resolve("data").toString());
+    void theNamesOfNewDirectoriesAreDurable() throws Exception {
+        assertThat(Fsyncs.during(() -> FileTree.createDirectories(directory.resolve("data/journal"))))
+                .containsSubsequence(
+                        directory.toString(), directory.resolve("data").toString());
     }
 }

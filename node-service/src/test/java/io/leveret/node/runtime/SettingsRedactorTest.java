@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class SettingsRedactorTest {
     @Test
     void secretsAreHiddenByTheirNamesAndByTheirValues() {
-        Map<String, String> shown = SettingsRedactor.variables(Map.of(
+        Map<String, String> shown = SettingsRedactor.redactVariables(Map.of(
                 "RABBITMQ_DEFAULT_PASS",
                 "clover",
                 "RABBITMQ_ERLANG_COOKIE",
@@ -30,6 +30,6 @@ class SettingsRedactorTest {
 
         assertThat(shown).hasSize(8).containsEntry("LEVERET_SECRET_FILE", "/run/secret");
         assertThat(shown.toString()).doesNotContain("clover");
-        assertThat(SettingsRedactor.option("-DkeyStorePassword=clover")).isEqualTo("-DkeyStorePassword=(hidden)");
+        assertThat(SettingsRedactor.redactOption("-DkeyStorePassword=clover")).isEqualTo("-DkeyStorePassword=(hidden)");
     }
 }

@@ -22,11 +22,11 @@ class WorkerTest {
         AtomicInteger seen = new AtomicInteger();
         Worker worker = start(() -> {
             seen.set(given.get());
-            return Worker.UNTIL_RUNG;
+            return Worker.UNTIL_WOKEN;
         });
         for (int i = 1; i <= 10_000; i++) {
             given.set(i);
-            worker.ring();
+            worker.wakeUp();
             if (i % 100 == 0) {
                 int wanted = i;
                 await().until(() -> seen.get() == wanted);
@@ -54,12 +54,12 @@ class WorkerTest {
         Worker worker = start(() -> {
             isRunning.countDown();
             steps.incrementAndGet();
-            return Worker.UNTIL_RUNG;
+            return Worker.UNTIL_WOKEN;
         });
         isRunning.await();
         worker.close();
         int before = steps.get();
-        worker.ring();
+        worker.wakeUp();
         assertThat(steps.get()).isEqualTo(before).isOne();
     }
 

@@ -71,34 +71,34 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     private final HttpClient http = HttpClient.newHttpClient();
 
     private final ControlContext scope;
-    public final DiskStallDetector diskDeadline = new DiskStallDetector(Duration.ofMillis(100), new SystemClock());
+    public final DiskStallDetector stallDetector = new DiskStallDetector(Duration.ofMillis(100), new SystemClock());
     public final int port;
     public final int amqpPort;
     boolean isStopped;
     public int callerVersion = ControlVersion.CURRENT;
 
-    public ControlFixture(Path folder) throws Exception {
-        this(folder, Map.of());
+    public ControlFixture(Path directory) throws Exception {
+        this(directory, Map.of());
     }
 
     /** @param environment further settings */
-    public ControlFixture(Path folder, Map<String, String> environment) throws Exception {
-        this(folder, environment, listener -> listener);
+    public ControlFixture(Path directory, Map<String, String> environment) throws Exception {
+        this(directory, environment, listener -> listener);
     }
 
     /** @param listener changes the AMQP listener, which has the defaults whatever the settings say */
-    public ControlFixture(Path folder, Map<String, String> environment, UnaryOperator<ListenerSettings> listener)
+    public ControlFixture(Path directory, Map<String, String> environment, UnaryOperator<ListenerSettings> listener)
             throws Exception {
         LoggedErrors.watch();
         Map<String, String> all = new HashMap<>(environment);
-        all.putAll(Map.of("LEVERET_SECRET", SECRET, "LEVERET_DATA", folder.toString(), "LEVERET_BIND", "127.0.0.1"));
+        all.putAll(Map.of("LEVERET_SECRET", SECRET, "LEVERET_DATA", directory.toString(), "LEVERET_BIND", "127.0.0.1"));
         NodeConfig config = NodeConfig.fromEnvironment(all);
         NodeName name = config.nodeName();
         SystemClock clock = new SystemClock();
         SecureRandomness randomness = new SecureRandomness();
         EventLoops loops = new EventLoops(2, faults);
         FileJournal journal =
-                opened.add(FileJournal.open(folder.resolve("journal"), JournalSettings.small(), clock, faults));
+                opened.add(FileJournal.open(directory.resolve("journal"), JournalSettings.small(), clock, faults));
         opened.add(loops);
         store = metadata.node(name, 1, UUID.randomUUID());
         opened.add(store::close);
@@ -110,16 +110,16 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         replicas = new LocalReplicas(new LocalReplicas.Dependencies(
                 store, journal, transport, loops.all(), clock, quickTicks(config), NodeRole.BROKER));
         replicas.recover();
-        setAside = new SetAsideStore(folder, clock);
+        setAside = new SetAsideStore(directory, clock);
         BrokerComponents parts = new BrokerComponents(
                 new BrokerComponents.Dependencies(
                         config,
                         "1.2.3",
-                        folder,
+                        directory,
                         store,
                         () -> store.cluster().nodes().keySet(),
                         journal,
-                        diskDeadline,
+                        stallDetector,
                         transport,
                         replicas,
                         setAside,
@@ -132,14 +132,14 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 faults);
         amqp = parts.clients;
         scope = ControlApiWiring.connect(parts);
-        metadata.apply(BootstrapDefinitions.form("test", new byte[16], List.of(new VhostName("/")), Guest.USER));
+        metadata.apply(BootstrapDefinitions.formCommand("test", new byte[16], List.of(new VhostName("/")), Guest.USER));
 
-        replicas.sortOut(StoredMetadata.NONE, false, setAside);
+        replicas.applyRetention(StoredMetadata.NONE, false, setAside);
         replicas.start().toCompletableFuture().get(30, TimeUnit.SECONDS);
         amqpPort = amqp.start();
         parts.bridges.start();
         parts.startReplication();
-        opened.add(diskDeadline).start(faults);
+        opened.add(stallDetector).start(faults);
         port = opened.add(new ControlServer(
                         new InetSocketAddress("127.0.0.1", 0),
                         ControlApi.servlet(this, SECRET, clock, randomness, ControlTls.NONE),
@@ -149,11 +149,11 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
 
     /** A broken queue stays out of service, so that a test can look at it. */
     private static ReplicationSettings quickTicks(NodeConfig config) {
-        ReplicationSettings usual = ReplicationSettings.standard();
+        ReplicationSettings usual = ReplicationSettings.defaults();
         return new ReplicationSettings(
                 usual.mirrorDeadlineNanos(),
                 usual.mirrorLagNanos(),
-                usual.bodyBytesMax(),
+                usual.maxBodyBytes(),
                 TimeUnit.MILLISECONDS.toNanos(20),
                 TimeUnit.HOURS.toNanos(1),
                 config.autoDeleteGrace().toNanos(),
@@ -247,7 +247,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     }
 
     @Override
-    public ControlContext scope() {
+    public ControlContext context() {
         return isStopped ? null : scope;
     }
 
@@ -272,7 +272,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     }
 
     @Override
-    public MemberControl member() {
+    public MemberControl memberControl() {
         throw new UnsupportedOperationException();
     }
 

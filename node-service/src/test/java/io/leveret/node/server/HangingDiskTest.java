@@ -47,7 +47,7 @@ class HangingDiskTest {
     private static final QueueName QUEUE = new QueueName(new VhostName("/"), "q");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final List<Broker> brokers = new ArrayList<>();
     private final Queue<String> fatal = new ConcurrentLinkedQueue<>();
@@ -85,11 +85,11 @@ class HangingDiskTest {
                     "LEVERET_AMQP_PORT",
                     ports.get(node * PORTS + PORTS - 1).toString(),
                     "LEVERET_DATA",
-                    folder.resolve("n" + node).toString()));
+                    directory.resolve("n" + node).toString()));
             Broker broker = new Broker(
                     config,
-                    new DataDirectory(config.data(), null),
-                    new SetAsideStore(config.data(), new SystemClock()),
+                    new DataDirectory(config.dataDirectory(), null),
+                    new SetAsideStore(config.dataDirectory(), new SystemClock()),
                     (what, cause) -> fatal.add(what + ": " + cause),
                     "1",
                     null,
@@ -111,7 +111,7 @@ class HangingDiskTest {
     }
 
     private static MetadataStore store(Broker broker) {
-        return broker.controlScope().store();
+        return broker.controlContext().store();
     }
 
     private static void change(Broker broker, DefinitionChange change) throws Exception {
@@ -148,7 +148,7 @@ class HangingDiskTest {
         });
         assertThat(leader(other)).isEqualTo(name);
 
-        DiskStallDetector.Operation fsync = hanging.diskDeadline().begin("an fsync", "a file");
+        DiskStallDetector.Operation fsync = hanging.diskStallDetector().startOperation("an fsync", "a file");
         await().atMost(Duration.ofSeconds(30)).until(() -> !name.equals(leader(other)));
         assertThat(store(hanging).hasMajority()).isFalse();
         assertThat(store(other).cluster().isLive(name)).isFalse();

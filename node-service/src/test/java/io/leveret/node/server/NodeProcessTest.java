@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class NodeProcessTest {
     @Test
-    void aNodeThatIsStoppedDuringItsStartDoesNotWaitForTheOthers(@TempDir Path folder) throws Exception {
+    void aNodeThatIsStoppedDuringItsStartDoesNotWaitForTheOthers(@TempDir Path directory) throws Exception {
         List<Integer> ports = FreePorts.choose(5);
         String own = "a=127.0.0.1:" + ports.get(0) + ":" + ports.get(1) + ":" + ports.get(2) + ":" + ports.get(3);
         NodeConfig config = NodeConfig.fromEnvironment(Map.of(
@@ -43,7 +43,7 @@ class NodeProcessTest {
                 "LEVERET_AMQP_PORT",
                 ports.get(4).toString(),
                 "LEVERET_DATA",
-                folder.toString()));
+                directory.toString()));
         Queue<String> fatal = new ConcurrentLinkedQueue<>();
         NodeProcess process =
                 new NodeProcess(config, (what, cause) -> fatal.add(what + ": " + cause), "1", null, isReady -> {});
@@ -80,19 +80,19 @@ class NodeProcessTest {
     }
 
     @Test
-    void aNodeLoadsItsDefinitionsBeforeItServes(@TempDir Path folder) throws Exception {
-        Path file = folder.resolve("definitions.json");
+    void aNodeLoadsItsDefinitionsBeforeItServes(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("definitions.json");
         Files.writeString(
                 file,
                 "{\"users\": [{\"name\": \"shop\", \"password\": \"tea\", \"tags\": \"\"}], \"queues\": ["
                         + "{\"name\": \"orders\", \"vhost\": \"/\", \"durable\": true, \"auto_delete\": false, \"arguments\": {}}]}");
         Queue<String> fatal = new ConcurrentLinkedQueue<>();
-        NodeConfig config = alone(folder.resolve("data"), Map.of("LEVERET_LOAD_DEFINITIONS", file.toString()));
+        NodeConfig config = alone(directory.resolve("data"), Map.of("LEVERET_LOAD_DEFINITIONS", file.toString()));
         NodeProcess process =
                 new NodeProcess(config, (what, cause) -> fatal.add(what + ": " + cause), "1", null, isReady -> {});
 
         process.startBroker();
-        DefinitionsImage image = process.scope().store().image();
+        DefinitionsImage image = process.context().store().image();
         assertThat(image.users()).containsOnlyKeys(new UserName("shop"));
         assertThat(image.queue(new QueueName(new VhostName("/"), "orders"))).isNotNull();
         process.stopBroker();
@@ -106,25 +106,25 @@ class NodeProcessTest {
     }
 
     @Test
-    void aStandbyStartsWithTheSameDefinitionsWhenTheOwnerStops(@TempDir Path folder) throws Exception {
+    void aStandbyStartsWithTheSameDefinitionsWhenTheOwnerStops(@TempDir Path directory) throws Exception {
         Queue<String> fatal = new ConcurrentLinkedQueue<>();
         Queue<Boolean> readiness = new ConcurrentLinkedQueue<>();
         FaultHandler faults = (what, cause) -> fatal.add(what + ": " + cause);
-        NodeProcess owner = new NodeProcess(standby(folder), faults, "1", null, isReady -> {});
-        NodeProcess waiting = new NodeProcess(standby(folder), faults, "1", null, readiness::add);
+        NodeProcess owner = new NodeProcess(standby(directory), faults, "1", null, isReady -> {});
+        NodeProcess waiting = new NodeProcess(standby(directory), faults, "1", null, readiness::add);
         owner.startBroker();
         DefinitionChange change =
                 new DefinitionChange.PutVhost(new VhostDefinition(new VhostName("kept"), "", List.of()));
-        owner.scope().store().submit(change).toCompletableFuture().get(60, TimeUnit.SECONDS);
+        owner.context().store().submit(change).toCompletableFuture().get(60, TimeUnit.SECONDS);
 
         CompletableFuture<Void> start = CompletableFuture.runAsync(waiting::startBroker);
         await().until(() -> waiting.state().equals("waiting"));
-        assertThat(waiting.scope()).isNull();
+        assertThat(waiting.context()).isNull();
         owner.stopBroker();
         start.get(60, TimeUnit.SECONDS);
 
         assertThat(readiness).containsExactly(true);
-        assertThat(waiting.scope().store().image().vhosts()).containsKey(new VhostName("kept"));
+        assertThat(waiting.context().store().image().vhosts()).containsKey(new VhostName("kept"));
         waiting.stopBroker();
         assertThat(fatal).isEmpty();
     }

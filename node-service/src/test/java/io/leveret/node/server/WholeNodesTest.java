@@ -47,7 +47,7 @@ public abstract class WholeNodesTest {
     public static final int MESSAGES = 200;
 
     @TempDir
-    public Path folder;
+    public Path directory;
 
     public final Queue<String> fatal = new ConcurrentLinkedQueue<>();
     public final List<Node> nodes = new ArrayList<>();
@@ -74,7 +74,7 @@ public abstract class WholeNodesTest {
                     "LEVERET_INITIAL_MEMBERS",
                     address + Stream.of(listed).map(each -> "," + each.address).collect(Collectors.joining()));
             environment.put("LEVERET_AMQP_PORT", String.valueOf(amqpPort));
-            environment.putIfAbsent("LEVERET_DATA", folder.resolve(name).toString());
+            environment.putIfAbsent("LEVERET_DATA", directory.resolve(name).toString());
             process = newProcess();
             listen();
             nodes.add(this);
@@ -122,7 +122,7 @@ public abstract class WholeNodesTest {
         }
 
         public RatisMetadataStore store() {
-            return (RatisMetadataStore) process.scope().store();
+            return (RatisMetadataStore) process.context().store();
         }
 
         public void awaitMembers(String... names) {
@@ -131,7 +131,7 @@ public abstract class WholeNodesTest {
                 assertThat(store().cluster().nodes().keySet())
                         .map(NodeName::value)
                         .containsExactly(names);
-                assertThat(process.member().greeting().members())
+                assertThat(process.memberControl().discoveryResponse().members())
                         .map(each -> each.name().value())
                         .containsExactly(names);
             });

@@ -24,19 +24,19 @@ class SetAsideStoreTest {
     @TempDir
     Path data;
 
-    private SetAsideStore folder;
+    private SetAsideStore directory;
     private Path file;
     private int recordBytes;
 
     @BeforeEach
     void fill() throws IOException {
-        folder = new SetAsideStore(data, new SystemClock());
+        directory = new SetAsideStore(data, new SystemClock());
         List<SetAsideStore.StoredMessage> all = IntStream.range(0, MESSAGES)
                 .mapToObj(i ->
                         new Message("", "q", new byte[2], "%050d".formatted(i).getBytes(UTF_8), true))
                 .map(each -> new SetAsideStore.StoredMessage(each, Long.MAX_VALUE))
                 .toList();
-        folder.add(
+        directory.add(
                 "a1",
                 null,
                 "a test",
@@ -46,18 +46,18 @@ class SetAsideStoreTest {
     }
 
     private void read(long skipped, List<Integer> found) throws IOException {
-        SetAsideQueue queue = folder.list().get(0);
-        SetAsideStore.Page page = folder.read(queue, folder.skip(queue, skipped));
+        SetAsideQueue queue = directory.list().get(0);
+        SetAsideStore.Page page = directory.read(queue, directory.skip(queue, skipped));
         while (!page.messages().isEmpty()) {
             page.messages()
                     .forEach(each ->
                             found.add(Integer.parseInt(new String(each.message().body(), UTF_8))));
-            page = folder.read(queue, page.next());
+            page = directory.read(queue, page.next());
         }
     }
 
     @Test
-    void damageCostsOnlyTheMessagesThatItTouches() throws IOException {
+    void corruptionCostsOnlyTheMessagesThatItTouches() throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[0] ^= 1;
         bytes[300 * recordBytes + 40] ^= 1;
@@ -77,21 +77,21 @@ class SetAsideStoreTest {
     }
 
     @Test
-    void messagesAreCountedIfTheirDescriptionIsDamaged() throws IOException {
+    void messagesAreCountedIfTheirDescriptionIsCorrupt() throws IOException {
         Files.writeString(file.resolveSibling("queue"), "nonsense");
         byte[] bytes = Files.readAllBytes(file);
         bytes[40] ^= 1;
         Files.write(file, bytes);
 
-        assertThat(folder.list().get(0).messages()).isEqualTo(MESSAGES);
+        assertThat(directory.list().get(0).messages()).isEqualTo(MESSAGES);
         assertThatThrownBy(() -> read(0, new ArrayList<>())).hasMessageContaining("the other 1 cannot be read");
     }
 
     @Test
-    void monitoringGetsTheLastListWhileTheFolderIsBusy() {
-        List<SetAsideQueue> known = await().until(folder::glance, each -> each != null);
-        synchronized (folder) {
-            assertThat(folder.glance()).hasSize(1).isEqualTo(known);
+    void monitoringGetsTheLastListWhileTheDirectoryIsBusy() {
+        List<SetAsideQueue> known = await().until(directory::listWithTimeout, each -> each != null);
+        synchronized (directory) {
+            assertThat(directory.listWithTimeout()).hasSize(1).isEqualTo(known);
         }
     }
 
@@ -102,15 +102,15 @@ class SetAsideStoreTest {
             Files.createDirectories(left.getParent());
             Files.writeString(left, "a part");
         }
-        folder.addFile("definitions-2.json", new byte[1]);
-        folder.deleteLeftovers();
+        directory.addFile("definitions-2.json", new byte[1]);
+        directory.deleteLeftovers();
         assertThat(data.resolve("set-aside").toFile().list()).containsExactlyInAnyOrder("a1", "definitions-2.json");
     }
 
     @Test
     void aCopyInProgressIsNoLeftoverAndAFailedOneLeavesNone() {
-        assertThatThrownBy(() -> folder.add("b2", null, "a test", () -> {
-                    folder.deleteLeftovers();
+        assertThatThrownBy(() -> directory.add("b2", null, "a test", () -> {
+                    directory.deleteLeftovers();
                     assertThat(data.resolve("set-aside/b2.tmp")).exists();
                     throw new IllegalStateException("the source has failed");
                 }))
@@ -120,9 +120,9 @@ class SetAsideStoreTest {
 
     @Test
     void twoCommandsMayDeleteTheSameMessages() throws IOException {
-        SetAsideQueue queue = folder.list().get(0);
-        folder.delete(queue);
-        folder.delete(queue);
+        SetAsideQueue queue = directory.list().get(0);
+        directory.delete(queue);
+        directory.delete(queue);
         assertThat(data.resolve("set-aside")).isEmptyDirectory();
     }
 }

@@ -26,19 +26,20 @@ class EpochDirectoryTest {
     private final HandClock clock = new HandClock();
 
     private Lease begin(long epoch) throws IOException {
-        return Lease.begin(new LeaseFiles(data), epoch, SETTINGS, new Lease.Environment(clock, (what, cause) -> {}));
+        return Lease.tryAcquire(
+                new LeaseFiles(data), epoch, SETTINGS, new Lease.Environment(clock, (what, cause) -> {}));
     }
 
     private Path make(long epoch) throws IOException {
-        return new EpochDirectory(data, begin(epoch)).make();
+        return new EpochDirectory(data, begin(epoch)).create();
     }
 
-    private static void fill(Path folder, String content) throws IOException {
-        Files.writeString(folder.resolve("identity"), content);
-        Files.createDirectories(folder.resolve("metadata/group/sm"));
-        Files.writeString(folder.resolve("metadata/group/sm/snapshot"), content);
-        Files.createDirectories(folder.resolve("journal"));
-        Files.writeString(folder.resolve("journal/log-0000000000000001"), content);
+    private static void fill(Path directory, String content) throws IOException {
+        Files.writeString(directory.resolve("identity"), content);
+        Files.createDirectories(directory.resolve("metadata/group/sm"));
+        Files.writeString(directory.resolve("metadata/group/sm/snapshot"), content);
+        Files.createDirectories(directory.resolve("journal"));
+        Files.writeString(directory.resolve("journal/log-0000000000000001"), content);
     }
 
     private List<String> names() throws IOException {
@@ -48,7 +49,7 @@ class EpochDirectoryTest {
     }
 
     @Test
-    void theNextOwnerHasAllDataAndTheEarlierFolderGoes() throws IOException {
+    void theNextOwnerHasAllDataAndTheEarlierDirectoryGoes() throws IOException {
         fill(make(1), "first");
 
         Path second = make(2);
@@ -86,7 +87,7 @@ class EpochDirectoryTest {
     @Test
     void theDataOfANodeWithoutAStandbyIsTakenOverWhenItHasStopped() throws IOException {
         fill(data, "alone");
-        DirectoryLock running = DirectoryLock.take(data);
+        DirectoryLock running = DirectoryLock.acquire(data);
         assertThatThrownBy(() -> make(1))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("locked by another node");
@@ -96,14 +97,14 @@ class EpochDirectoryTest {
 
         assertThat(second.resolve("identity")).hasContent("alone");
         assertThat(names()).containsExactly("epoch-00000002", "lease-00000001", "lease-00000002", "lock");
-        assertThat(Standby.isUsed(data)).isTrue();
+        assertThat(Standby.isSharedDirectory(data)).isTrue();
     }
 
     @Test
-    void aFolderThatIsNotMountedIsNotTakenForANewNode() {
+    void aDirectoryThatIsNotMountedIsNotTakenForANewNode() {
         Standby standby = new Standby(data.resolve("missing"), SETTINGS, clock, (what, cause) -> {});
 
-        assertThatThrownBy(() -> standby.await(() -> {}))
+        assertThatThrownBy(() -> standby.awaitOwnership(() -> {}))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("does not exist");
         assertThat(data.resolve("missing")).doesNotExist();
@@ -116,7 +117,7 @@ class EpochDirectoryTest {
         Standby standby = new Standby(data, SETTINGS, clock, (what, cause) -> {});
         CompletableFuture<Void> wait = CompletableFuture.runAsync(() -> {
             try {
-                standby.await(() -> {});
+                standby.awaitOwnership(() -> {});
             } catch (IOException | InterruptedException e) {
                 throw new IllegalStateException(e);
             }

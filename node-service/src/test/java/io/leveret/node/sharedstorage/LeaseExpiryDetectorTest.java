@@ -10,11 +10,11 @@ class LeaseExpiryDetectorTest {
     private final LeaseExpiryDetector judge = new LeaseExpiryDetector(5 * SECOND, 2 * SECOND);
 
     private static String renewed(int times) {
-        return new LeaseRecord(true, times, 5_000, "10.0.0.1:15681").text();
+        return new LeaseRecord(true, times, 5_000, "10.0.0.1:15681").format();
     }
 
     private boolean isOver(String content, long before, long after) {
-        return judge.isOver(3, content, before * SECOND, after * SECOND);
+        return judge.checkExpired(3, content, before * SECOND, after * SECOND);
     }
 
     @Test
@@ -43,7 +43,7 @@ class LeaseExpiryDetectorTest {
 
     @Test
     void aLongerLeaseOfTheOwnerCounts() {
-        String longer = new LeaseRecord(true, 1, 60_000, "owner").text();
+        String longer = new LeaseRecord(true, 1, 60_000, "owner").format();
 
         assertThat(isOver(longer, 100, 100)).isFalse();
         assertThat(isOver(longer, 161, 161)).isFalse();
@@ -52,15 +52,15 @@ class LeaseExpiryDetectorTest {
 
     @Test
     void anOwnerThatEndedAsPlannedIsNotWaitedFor() {
-        assertThat(isOver(new LeaseRecord(false, 7, 5_000, "owner").text(), 100, 100))
+        assertThat(isOver(new LeaseRecord(false, 7, 5_000, "owner").format(), 100, 100))
                 .isTrue();
     }
 
     @Test
     void aNewOwnerIsWatchedFromItsFirstSign() {
         assertThat(isOver("", 100, 100)).as("a file without content yet").isFalse();
-        assertThat(judge.isOver(4, "", 107 * SECOND, 107 * SECOND)).isFalse();
-        assertThat(judge.isOver(4, "", 114 * SECOND, 114 * SECOND)).isTrue();
+        assertThat(judge.checkExpired(4, "", 107 * SECOND, 107 * SECOND)).isFalse();
+        assertThat(judge.checkExpired(4, "", 114 * SECOND, 114 * SECOND)).isTrue();
     }
 
     @Test

@@ -19,7 +19,7 @@ class LeaseTest {
             new StandbySettings(Duration.ofSeconds(5), Duration.ofSeconds(2), "owner");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final HandClock clock = new HandClock();
     private final List<String> fatal = new ArrayList<>();
@@ -28,12 +28,12 @@ class LeaseTest {
 
     @BeforeEach
     void begin() throws IOException {
-        files = new LeaseFiles(folder);
+        files = new LeaseFiles(directory);
         lease = begin(1);
     }
 
     private Lease begin(long epoch) throws IOException {
-        return Lease.begin(
+        return Lease.tryAcquire(
                 files, epoch, SETTINGS, new Lease.Environment(clock, (what, cause) -> fatal.add(cause.getMessage())));
     }
 
@@ -41,7 +41,7 @@ class LeaseTest {
     void onlyOneProcessBeginsAnEpoch() throws IOException {
         assertThat(begin(1)).isNull();
         assertThat(begin(2)).isNotNull();
-        assertThat(files.newest()).isEqualTo(2);
+        assertThat(files.newestEpoch()).isEqualTo(2);
     }
 
     @Test
@@ -103,7 +103,7 @@ class LeaseTest {
     @Test
     void anOwnerThatCannotLookForItsSuccessorConfirmsNothing() throws IOException {
         lease.renew();
-        Path next = folder.resolve("lease-00000002");
+        Path next = directory.resolve("lease-00000002");
         Files.createSymbolicLink(next, next); // every look at it fails, also for root
 
         assertThatThrownBy(lease::checkDurable).isInstanceOf(IOException.class).hasMessageContaining("lease-00000002");

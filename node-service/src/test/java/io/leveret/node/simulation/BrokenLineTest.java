@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * first.
  */
 class BrokenLineTest {
-    private static final int SEEDS_MAX = 500;
+    private static final int MAX_SEEDS = 500;
     private static final String CORE = "cluster/replication/core/";
     private static final String DISK = "cluster/replication/ReplicaDisk.java";
 
@@ -303,7 +303,7 @@ class BrokenLineTest {
                     1));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @TestFactory
     Stream<DynamicTest> theSimulationNotices() {
@@ -328,15 +328,15 @@ class BrokenLineTest {
     /** @param simulation a method of {@link SeedRun} */
     private void check(Line line, String simulation) throws IOException, ReflectiveOperationException {
         BrokenCode code = BrokenCode.of(
-                line.file(), line.part(), line.replacement(), Files.createTempDirectory(folder, "classes"));
+                line.file(), line.part(), line.replacement(), Files.createTempDirectory(directory, "classes"));
         long noticed = line.seed();
         boolean isNoticed = code.failureOf(simulation, noticed) != null;
-        for (long seed = 1; !isNoticed && seed <= SEEDS_MAX; seed++) {
+        for (long seed = 1; !isNoticed && seed <= MAX_SEEDS; seed++) {
             noticed = seed;
             isNoticed = code.failureOf(simulation, seed) != null;
         }
         assertThat(isNoticed)
-                .as("a seed of " + SEEDS_MAX + " breaks an invariant")
+                .as("a seed of " + MAX_SEEDS + " breaks an invariant")
                 .isTrue();
         assertThat(intact(simulation, noticed))
                 .as("seed %d with intact code", noticed)

@@ -18,7 +18,7 @@ final class Coverage {
     int forgets;
     int crashes;
     int wipes;
-    int damages;
+    int corruptions;
     int broughtBack;
     int setAside;
     int checkpoints;
@@ -57,7 +57,7 @@ final class Coverage {
         forgets += other.forgets;
         crashes += other.crashes;
         wipes += other.wipes;
-        damages += other.damages;
+        corruptions += other.corruptions;
         broughtBack += other.broughtBack;
         setAside += other.setAside;
         checkpoints += other.checkpoints;
@@ -80,7 +80,8 @@ final class Coverage {
     public String toString() {
         return "confirmed " + confirmed + ", refused " + refused + ", acked " + acked + ", acks in commits " + committed
                 + ", epochs " + epochs
-                + ", promotions " + promotions + ", crashes " + crashes + ", wipes " + wipes + ", damages " + damages
+                + ", promotions " + promotions + ", crashes " + crashes + ", wipes " + wipes + ", damages "
+                + corruptions
                 + ", checkpoints "
                 + checkpoints + ", deletes "
                 + deletes + ", merged " + merges + ", shrinks asked " + late + ", evictions " + evictions

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class DeadLetterSimulationTest {
     private static final Seeds SEEDS = new Seeds(DeadLetterSimulationTest.class, "deadLetters", 150);
-    private static final int SEEDS_MAX = 1_500;
+    private static final int MAX_SEEDS = 1_500;
 
     @Test
     void noDeadLetterIsLostOrDuplicatedWhateverFails() {
@@ -52,7 +52,7 @@ class DeadLetterSimulationTest {
             run(known, false);
             return;
         }
-        for (long seed = 1; seed <= SEEDS_MAX; seed++) {
+        for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             if (isCaught(seed, seams, !isRule)) {
                 run(seed, false);
                 System.out.println(rule + " is caught by seed " + seed + ", no longer by " + known);

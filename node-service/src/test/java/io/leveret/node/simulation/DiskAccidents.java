@@ -79,7 +79,7 @@ final class DiskAccidents {
         for (SimulatedDisk.Stream each : lost.streams()) {
             Set<PublishId> gone = new HashSet<>(lost.origins(each));
             gone.removeAll(kept.origins(each));
-            gone.forEach(cluster.ledger(each.incarnation())::damaged);
+            gone.forEach(cluster.ledger(each.incarnation())::corrupt);
         }
     }
 
@@ -101,7 +101,7 @@ final class DiskAccidents {
         ClusterImage image = cluster.metadata.newest();
         ClusterNode recorded = image.node(node.name);
         if (cluster.role != SimulatedCluster.Role.ACCIDENTS || recorded.boot() == node.boot) {
-            return new ClusterCommand.NodeUp(node.name, node.boot, node.store, NodeRole.BROKER, node.damaged);
+            return new ClusterCommand.NodeUp(node.name, node.boot, node.store, NodeRole.BROKER, node.corrupt);
         }
         boolean isReturning = returning.contains(node.name);
         ReplicaRetentionPolicy retention = new ReplicaRetentionPolicy(image, node.name, node.store);
@@ -109,7 +109,7 @@ final class DiskAccidents {
                 .map(each -> new ReplicaRetentionPolicy.StoredReplica(
                         each.generation(), each.incarnation(), SimulatedCluster.QUEUE, messages(node, each)))
                 .toList();
-        Map<Long, ReplicaRetentionPolicy.Verdict> verdicts = retention.atStart(stored, isReturning);
+        Map<Long, ReplicaRetentionPolicy.Verdict> verdicts = retention.verdictsAtStartup(stored, isReturning);
         Map<Long, Long> brought = new HashMap<>();
         for (SimulatedDisk.Stream each : node.disk.streams()) {
             switch (verdicts.get(each.generation())) {
@@ -135,7 +135,7 @@ final class DiskAccidents {
             }
         }
         Set<Long> incomplete = isReturning
-                ? retention.assigned().values().stream()
+                ? retention.assignedQueues().values().stream()
                         .map(QueuePlacement::incarnation)
                         .collect(Collectors.toSet())
                 : Set.of();

@@ -58,7 +58,7 @@ final class Drain {
 
     Violation stuck(SimulatedReplica leader) {
         return new Violation("I10 in the queue, and no consumer gets it: "
-                + leader.state.queue().live().runs() + " of " + waiting.size() + " messages, for node "
+                + leader.state.queue().live().ids() + " of " + waiting.size() + " messages, for node "
                 + consumer.number);
     }
 }

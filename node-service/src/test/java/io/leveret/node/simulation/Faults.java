@@ -76,16 +76,16 @@ final class Faults {
     }
 
     private void start(SimulatedNode node) {
-        node.damaged = Set.of();
-        if (cluster.hasDamage && cluster.random.nextInt(6) == 0) {
+        node.corrupt = Set.of();
+        if (cluster.hasCorruption && cluster.random.nextInt(6) == 0) {
             QueuePlacement placement = cluster.metadata.newest().placement(SimulatedCluster.QUEUE);
             if (cluster.random.nextBoolean() || placement == null) {
                 node.wipe();
                 cluster.coverage.wipes++;
             } else {
-                node.damaged = Set.of(placement.incarnation());
-                node.disk.damage(cluster.random).ifPresent(cluster.ledger(placement.incarnation())::damaged);
-                cluster.coverage.damages++;
+                node.corrupt = Set.of(placement.incarnation());
+                node.disk.corrupt(cluster.random).ifPresent(cluster.ledger(placement.incarnation())::corrupt);
+                cluster.coverage.corruptions++;
             }
         }
         node.start();

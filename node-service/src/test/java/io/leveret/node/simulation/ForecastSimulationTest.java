@@ -131,7 +131,7 @@ class ForecastSimulationTest {
         }
 
         private boolean isNacking() {
-            return queue().inSync().size() < cluster.settings().inSyncMin();
+            return queue().inSync().size() < cluster.settings().minInSync();
         }
 
         private Set<MessageId> backlog() {
@@ -147,7 +147,9 @@ class ForecastSimulationTest {
             boolean wasNacking = isNacking();
             long zonesBefore = zonesOf(queue().nodes());
             PolicyForecast preview = PolicyForecast.of(
-                    new SafetyAnalysis(image()).of(queue()), new SafetyAnalysis(next).of(queue()), backlog.isEmpty());
+                    new SafetyAnalysis(image()).conditionOf(queue()),
+                    new SafetyAnalysis(next).conditionOf(queue()),
+                    backlog.isEmpty());
 
             policies.apply(change);
             boolean isNackingAtOnce = isNacking() && !backlog.isEmpty();
@@ -155,8 +157,8 @@ class ForecastSimulationTest {
 
             assertThat(backlog()).as("a policy takes no messages").containsAll(backlog);
             // An incomplete queue keeps its surplus mirrors for now, so there the warning may come early.
-            if (!wasNacking && (queue().abandoned().isEmpty() || !preview.beginsToNack())) {
-                assertThat(preview.beginsToNack()).as("begins to nack").isEqualTo(isNackingAtOnce || isNacking());
+            if (!wasNacking && (queue().abandoned().isEmpty() || !preview.startsNacking())) {
+                assertThat(preview.startsNacking()).as("begins to nack").isEqualTo(isNackingAtOnce || isNacking());
             }
             if (!preview.staysUnsynchronised()) {
                 assertReaches(
@@ -174,7 +176,7 @@ class ForecastSimulationTest {
             outcomes.add(
                     !preview.staysUnsynchronised()
                             ? "policy: in sync"
-                            : new SafetyAnalysis(image()).of(queue()).hasUnsynchronisedMirror()
+                            : new SafetyAnalysis(image()).conditionOf(queue()).hasUnsynchronisedMirror()
                                     ? "policy: stays unsynchronised"
                                     : "policy: in sync, despite a warning");
         }
@@ -193,13 +195,13 @@ class ForecastSimulationTest {
             DrainForecast forecast = DrainForecast.of(image(), leader, false);
             cluster.apply(new ClusterCommand.SetDraining(leader, true));
             policies.settle();
-            assertThat(forecast.staying()).hasSize(queue().isLedBy(leader) ? 1 : 0);
-            outcomes.add(forecast.staying().isEmpty() ? "drain: moves" : "drain: stays");
+            assertThat(forecast.unmovableQueues()).hasSize(queue().isLedBy(leader) ? 1 : 0);
+            outcomes.add(forecast.unmovableQueues().isEmpty() ? "drain: moves" : "drain: stays");
         }
 
         private void takeNodesAway() {
             QueuePlacement before = queue();
-            QueueCondition condition = new SafetyAnalysis(image()).of(before);
+            QueueCondition condition = new SafetyAnalysis(image()).conditionOf(before);
             Set<MessageId> backlog = backlog();
             String zone = zoneRandom.nextBoolean() ? image().zone(before.leader()) : null;
             List<SimulatedNode> going = new ArrayList<>(cluster.nodes.stream()
@@ -212,10 +214,13 @@ class ForecastSimulationTest {
             Departure departure = cluster.random.nextInt(3) == 0 ? Departure.STOP : Departure.LOSS;
             DepartureForecast forecast = new DepartureForecast(image(), departure, names);
             Effect predicted = forecast.effectOn(condition);
-            boolean isCritical = !forecast.mirrorCritical().isEmpty();
+            boolean isCritical = !forecast.mirrorCriticalQueues().isEmpty();
             SafetyView verdict = new QueueSafetyClassifier(
-                            image(), Connectivity.COMPLETE, image().nodes().keySet(), true)
-                    .of(condition, QueueSafetyClassifier.LeaderState.SERVING);
+                            image(),
+                            Connectivity.FULLY_CONNECTED,
+                            image().nodes().keySet(),
+                            true)
+                    .classify(condition, QueueSafetyClassifier.LeaderState.SERVING);
             if (before.inSync().equals(before.nodes()) && !names.containsAll(before.nodes())) {
                 assertThat(predicted).as("with all mirrors in sync").isIn(Effect.NONE, Effect.FAILS_OVER, Effect.NACKS);
                 assertThat(isCritical).isFalse();
@@ -259,13 +264,13 @@ class ForecastSimulationTest {
         private Effect afterFailover(Set<MessageId> backlog) {
             boolean isNacking = isNacking();
             policies.settle();
-            long estimate = cluster.leadingReplica().state.gaps();
+            long estimate = cluster.leadingReplica().state.missingCount();
             Set<MessageId> missing = new HashSet<>(backlog);
             missing.removeAll(cluster.consumeAll());
             if (missing.isEmpty()) {
                 return isNacking ? Effect.NACKS : Effect.NONE;
             }
-            assertThat(new SafetyAnalysis(image()).incomplete()).isNotEmpty();
+            assertThat(new SafetyAnalysis(image()).incompleteQueuesByNode()).isNotEmpty();
             outcomes.add("count: "
                     + (estimate == 0
                             ? "unknown"

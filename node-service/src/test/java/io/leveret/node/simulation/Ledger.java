@@ -53,7 +53,7 @@ final class Ledger {
     private final IdRangeSet expired = new IdRangeSet();
     private final List<MessageId> purges = new ArrayList<>();
     /** Messages whose record was damaged on some disk. */
-    private final Set<PublishId> damaged = new HashSet<>();
+    private final Set<PublishId> corrupt = new HashSet<>();
 
     private final List<Lossy> lossy = new ArrayList<>();
     private final Map<Long, List<PublishId>> confirmedWhenRecovered = new HashMap<>();
@@ -141,8 +141,8 @@ final class Ledger {
     }
 
     /** The record of a message became unreadable on a disk. Nothing else may be lost by that. */
-    void damaged(PublishId message) {
-        damaged.add(message);
+    void corrupt(PublishId message) {
+        corrupt.add(message);
     }
 
     /** A disk was set back to a snapshot. If it is the only holder, it leads without the acks and drops that it has lost. */
@@ -235,7 +235,7 @@ final class Ledger {
     }
 
     private static void forEach(IdRangeSet runs, java.util.function.Consumer<MessageId> visitor) {
-        for (int run = 0; run < runs.runCount(); run++) {
+        for (int run = 0; run < runs.rangeCount(); run++) {
             for (long index = runs.firstIndex(run); index <= runs.lastIndex(run); index++) {
                 visitor.accept(new MessageId(runs.epoch(run), index));
             }
@@ -305,7 +305,7 @@ final class Ledger {
             if (message.isDeadLetter() && hasLossySource.test(message)) {
                 continue;
             }
-            for (MessageId id : state == null || damaged.contains(message)
+            for (MessageId id : state == null || corrupt.contains(message)
                     ? List.<MessageId>of()
                     : ids.getOrDefault(message, List.of())) {
                 if (isLasting(id) && !settledElsewhere.contains(id) && Seams.has(state, id) && Seams.knows(state, id)) {
@@ -381,59 +381,63 @@ final class Ledger {
 
     /** A leader delivers a message. */
     void delivered(long epoch, Message message, boolean isRedelivered) {
-        PublishId origin = message.origin();
-        List<Long> before = deliveries.computeIfAbsent(origin, each -> new ArrayList<>());
-        boolean wasDropped = dropped.containsKey(origin);
-        checkAck(epoch, origin, ackOnDisk, wasDropped, Set.of(Promotion.Kind.UNCLEAN, Promotion.Kind.FORCED));
-        checkAck(epoch, origin, ackAnswered, wasDropped, Set.of(Promotion.Kind.UNCLEAN, Promotion.Kind.FORCED));
+        PublishId publishId = message.origin();
+        List<Long> before = deliveries.computeIfAbsent(publishId, each -> new ArrayList<>());
+        boolean wasDropped = dropped.containsKey(publishId);
+        checkAck(epoch, publishId, ackOnDisk, wasDropped, Set.of(Promotion.Kind.UNCLEAN, Promotion.Kind.FORCED));
+        checkAck(epoch, publishId, ackAnswered, wasDropped, Set.of(Promotion.Kind.UNCLEAN, Promotion.Kind.FORCED));
         checkAck(
                 epoch,
-                origin,
+                publishId,
                 ackCommitted,
                 wasDropped,
                 Set.of(Promotion.Kind.UNCLEAN, Promotion.Kind.FORCED, Promotion.Kind.RECOVERED));
         if (!isRedelivered && before.stream().anyMatch(each -> each <= epoch)) {
-            throw new Violation("I5 " + origin + " delivered again in epoch " + epoch + " without redelivered");
+            throw new Violation("I5 " + publishId + " delivered again in epoch " + epoch + " without redelivered");
         }
         if (before.isEmpty()
                 && lossy.isEmpty()
                 && !wasDropped
-                && !refused.contains(origin)
+                && !refused.contains(publishId)
                 && isInOrder
-                && !origin.isDeadLetter()) {
-            ChannelKey channel = new ChannelKey(origin.node(), origin.boot(), origin.channel());
+                && !publishId.isDeadLetter()) {
+            ChannelKey channel = new ChannelKey(publishId.node(), publishId.boot(), publishId.channel());
             long highest = highestDelivered.getOrDefault(channel, 0L);
-            if (origin.number() < highest) {
-                throw new Violation("I4 " + origin + " first delivered after number " + highest);
+            if (publishId.number() < highest) {
+                throw new Violation("I4 " + publishId + " first delivered after number " + highest);
             }
-            highestDelivered.put(channel, origin.number());
+            highestDelivered.put(channel, publishId.number());
         }
         before.add(epoch);
     }
 
     private void checkAck(
-            long epoch, PublishId origin, Map<PublishId, Long> acks, boolean wasDropped, Set<Promotion.Kind> excuses) {
-        Long acknowledged = acks.get(origin);
-        if (acknowledged == null || acknowledged > epoch || wasDropped || damaged.contains(origin)) {
+            long epoch,
+            PublishId publishId,
+            Map<PublishId, Long> acks,
+            boolean wasDropped,
+            Set<Promotion.Kind> excuses) {
+        Long acknowledged = acks.get(publishId);
+        if (acknowledged == null || acknowledged > epoch || wasDropped || corrupt.contains(publishId)) {
             return;
         }
         // A refused publish is not sent again. So no replica notes that another leader may have accepted it, too.
-        if (refused.contains(origin) && !lossy.isEmpty()) {
+        if (refused.contains(publishId) && !lossy.isEmpty()) {
             return;
         }
-        if (origin.isDeadLetter() && hasLossySource.test(origin)) {
+        if (publishId.isDeadLetter() && hasLossySource.test(publishId)) {
             return;
         }
-        if (isBackAfterThaw && ids.get(origin).size() > 1) {
+        if (isBackAfterThaw && ids.get(publishId).size() > 1) {
             return;
         }
         boolean isExcused = lossy.stream()
                 .anyMatch(each -> (isSetBack || excuses.contains(each.kind()))
-                        && (acknowledged < each.epoch() || mayInheritTwice(origin, each))
+                        && (acknowledged < each.epoch() || mayInheritTwice(publishId, each))
                         && each.epoch() <= epoch);
         if (!isExcused) {
             throw new Violation(
-                    "I5 " + origin + " delivered in epoch " + epoch + ", its ack was committed in " + acknowledged);
+                    "I5 " + publishId + " delivered in epoch " + epoch + ", its ack was committed in " + acknowledged);
         }
     }
 
@@ -486,7 +490,7 @@ final class Ledger {
             return;
         }
         for (PublishId message : wanted) {
-            boolean isGone = acked.contains(message) || dropped.containsKey(message) || damaged.contains(message);
+            boolean isGone = acked.contains(message) || dropped.containsKey(message) || corrupt.contains(message);
             if (!isGone && !isHeld(message, state)) {
                 throw new Violation("I1 recovered leader " + node + " lacks confirmed persistent " + message);
             }
@@ -503,7 +507,7 @@ final class Ledger {
         confirmed.forEach((message, confirm) -> {
             if (isHeld(message, leader)
                     || acked.contains(message)
-                    || damaged.contains(message)
+                    || corrupt.contains(message)
                     || droppedEarlier.contains(message)
                     || (isSetBack && dropped.containsKey(message))
                     || isDropped(message, leader)) {

@@ -20,7 +20,7 @@ import java.util.Random;
  * checks what leaders make of them. A clock goes back when its node starts again.
  */
 final class Limits {
-    private static final int PRIORITY_MAX = 3;
+    private static final int MAX_PRIORITY = 3;
     private static final int BURST_MILLIS = 40;
 
     final boolean hasPriorities;
@@ -38,7 +38,7 @@ final class Limits {
         hasExpiry = random.nextInt(4) == 0 && !isPlain;
         Map<String, Object> arguments = new HashMap<>(length);
         if (hasPriorities) {
-            arguments.put("x-max-priority", PRIORITY_MAX);
+            arguments.put("x-max-priority", MAX_PRIORITY);
         }
         if (hasExpiry && random.nextBoolean()) {
             arguments.put("x-message-ttl", 100 + random.nextInt(2000));
@@ -57,7 +57,7 @@ final class Limits {
         }
         MessagePropertiesBuilder properties = MessageProperties.builder();
         if (hasPriorities && random.nextInt(4) != 0) {
-            properties.priority(random.nextInt(PRIORITY_MAX + 2));
+            properties.priority(random.nextInt(MAX_PRIORITY + 2));
         }
         if (hasExpiry && random.nextInt(3) == 0) {
             properties.expiration("" + random.nextInt(1000));
@@ -85,7 +85,7 @@ final class Limits {
             }
         } else if (event.why() == QueueEvent.Reason.OVERFLOW) {
             long left = leader.state.queue().live().readyCount();
-            if (left != leader.node.cluster.queueSettings.lengthMax()) {
+            if (left != leader.node.cluster.queueSettings.maxLength()) {
                 throw new Violation(left + " ready messages are left when " + event + " was over the limit");
             }
             held(leader, event.ids()).forEach(each -> checkTurn(leader, each));
@@ -110,7 +110,7 @@ final class Limits {
             return; // the delivery has settled it
         }
         int priority = hasPriorities ? Math.max(0, MessageProperties.of(message).priority()) : 0;
-        if (entry.priority() != Math.min(PRIORITY_MAX, priority)) {
+        if (entry.priority() != Math.min(MAX_PRIORITY, priority)) {
             throw new Violation("I4 the priority is " + priority + " of " + entry);
         }
         checkTurn(leader, entry);
@@ -132,8 +132,8 @@ final class Limits {
     void atRest(SimulatedReplica leader) {
         QueueSettings wanted = leader.node.cluster.queueSettings;
         long ready = leader.state.queue().live().readyCount();
-        if (wanted.overflow() == QueueSettings.Overflow.DROP_HEAD && ready > wanted.lengthMax()) {
-            throw new Violation(ready + " ready messages, allowed are " + wanted.lengthMax());
+        if (wanted.overflow() == QueueSettings.Overflow.DROP_HEAD && ready > wanted.maxLength()) {
+            throw new Violation(ready + " ready messages, allowed are " + wanted.maxLength());
         }
     }
 }

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * cut off and go on with what it knows. The metadata is one agreed log here: VoterChangeTest has Raft's part.
  */
 final class MemberChanges {
-    static final int NODES_EVER_MAX = 8;
-    private static final int NODES_MIN = 2;
-    private static final int NODES_MAX = 5;
+    static final int MAX_NODES_EVER = 8;
+    private static final int MIN_NODES = 2;
+    private static final int MAX_NODES = 5;
 
     private final SimulatedCluster cluster;
     /** By node: the first image that does not have it any more. */
@@ -49,7 +49,7 @@ final class MemberChanges {
     private void join() {
         int recorded = cluster.metadata.newest().nodes().size();
         int ever = cluster.allNodes.size();
-        if (recorded + removedAt.size() == ever && recorded < NODES_MAX && ever < NODES_EVER_MAX) {
+        if (recorded + removedAt.size() == ever && recorded < MAX_NODES && ever < MAX_NODES_EVER) {
             SimulatedNode added = cluster.addNode();
             cluster.trace(() -> "JOIN " + added.number);
             added.applied = cluster.metadata.last();
@@ -81,7 +81,7 @@ final class MemberChanges {
             return true;
         }
         ClusterImage image = cluster.metadata.newest();
-        if (isOver || image.nodes().size() <= NODES_MIN || image.isLive(node)) {
+        if (isOver || image.nodes().size() <= MIN_NODES || image.isLive(node)) {
             return false;
         }
         if (command instanceof ClusterCommand.LeaveCluster
@@ -120,7 +120,7 @@ final class MemberChanges {
     boolean keepsAll() {
         return cluster.role == SimulatedCluster.Role.CHANGING
                 && !isLossAccepted
-                && !cluster.hasDamage
+                && !cluster.hasCorruption
                 && !cluster.hasPolicyChanges;
     }
 }

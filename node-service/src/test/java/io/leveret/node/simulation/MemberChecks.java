@@ -31,7 +31,7 @@ final class MemberChecks {
      */
     void ofMembers(boolean isThorough) {
         ReplicaSet placement = SimulatedMetadata.replicas(cluster.metadata.newest(), SimulatedCluster.QUEUE);
-        if (placement == null || placement.leader() == ReplicaSet.NOBODY) {
+        if (placement == null || placement.leader() == ReplicaSet.NO_NODE) {
             return;
         }
         SimulatedReplica leader = intact(placement, placement.leader());
@@ -61,8 +61,8 @@ final class MemberChecks {
         boolean isSame = replica.state
                 .queue()
                 .live()
-                .runs()
-                .equals(leader.state.queue().live().runs());
+                .ids()
+                .equals(leader.state.queue().live().ids());
         if (isThorough && !Seams.messages(replica.state).equals(Seams.messages(leader.state))) {
             throw new Violation("I3 member " + node + " has " + Seams.messages(replica.state) + ", its leader "
                     + Seams.messages(leader.state));
@@ -133,7 +133,7 @@ final class MemberChecks {
         SimulatedReplica replica = node.replica;
         if (replica == null
                 || !cluster.isDurable
-                || node.disk.isDamaged(replica.stream)
+                || node.disk.isCorrupt(replica.stream)
                 || node.disk.records(replica.stream).isEmpty()) {
             return;
         }
@@ -187,7 +187,7 @@ final class MemberChecks {
             }
         }
         SimulatedReplica leader = cluster.node(SimulatedMetadata.number(image, placement.leader())).replica;
-        if (leader == null || leader.leader == null || !leader.leader.isQuiet()) {
+        if (leader == null || leader.leader == null || !leader.leader.isQuiescent()) {
             return false;
         }
         for (SimulatedNode each : cluster.nodes) {
@@ -196,7 +196,7 @@ final class MemberChecks {
                     && each.client().unanswered() == 0
                     && each.replica != null
                     && each.replica.state.end().equals(leader.state.end())
-                    && each.replica.state.tailEvents() == 0
+                    && each.replica.state.tailSize() == 0
                     && (each.replica == leader || each.replica.mirror.isStreaming());
             if (!isSame) {
                 return false;

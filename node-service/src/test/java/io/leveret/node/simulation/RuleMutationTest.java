@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestFactory;
  * too rare to wait for.
  */
 class RuleMutationTest {
-    private static final int SEEDS_MAX = 3000;
+    private static final int MAX_SEEDS = 3000;
 
     private record Mutant(String rule, long seed) {}
 
@@ -88,7 +88,7 @@ class RuleMutationTest {
                 .map(mutant -> DynamicTest.dynamicTest(
                         mutant.rule(),
                         () -> assertThat(caughtBy(mutant))
-                                .as("without " + mutant.rule() + " a seed of " + SEEDS_MAX + " breaks an invariant")
+                                .as("without " + mutant.rule() + " a seed of " + MAX_SEEDS + " breaks an invariant")
                                 .isPositive()));
     }
 
@@ -96,7 +96,7 @@ class RuleMutationTest {
         if (isCaughtBecauseOfIt(mutant.rule(), mutant.seed())) {
             return mutant.seed();
         }
-        for (long seed = 1; seed <= SEEDS_MAX; seed++) {
+        for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             if (isCaughtBecauseOfIt(mutant.rule(), seed)) {
                 System.out.println(mutant.rule() + " is caught by seed " + seed + ", no longer by " + mutant.seed());
                 return seed;

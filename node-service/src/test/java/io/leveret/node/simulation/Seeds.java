@@ -38,7 +38,7 @@ public record Seeds(Class<?> test, String prefix, int usualRounds) {
         try {
             return simulation.apply(seed);
         } catch (RuntimeException | AssertionError e) {
-            String command = RunRecord.command(test, " -D" + prefix + ".seed=" + seed);
+            String command = RunRecord.rerunCommand(test, " -D" + prefix + ".seed=" + seed);
             throw new AssertionError("seed " + seed + ": " + e.getMessage() + "\nrepeat: " + command, e);
         }
     }

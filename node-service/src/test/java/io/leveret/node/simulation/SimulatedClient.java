@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The clients of one node: several channels that publish, and one consumer. */
 final class SimulatedClient {
-    private static final int UNANSWERED_MAX = 6;
+    private static final int MAX_UNANSWERED = 6;
     private static final int LONG_BODY_BYTES = 700;
 
     private static final long FIRST_DEAD_LETTER_CHANNEL = 1L << 61;
@@ -33,7 +33,7 @@ final class SimulatedClient {
     private final Map<ChannelKey, Channel> channels = new LinkedHashMap<>();
     private long nextChannel;
     private long incarnation;
-    private int leader = ReplicaSet.NOBODY;
+    private int leader = ReplicaSet.NO_NODE;
     private long epoch;
 
     private long session;
@@ -81,7 +81,7 @@ final class SimulatedClient {
         }
 
         @Override
-        public void answered(long number, boolean isConfirmed) {
+        public void onResult(long number, boolean isConfirmed) {
             node.cluster.trace(() -> "origin " + key + " number " + number + (isConfirmed ? " confirmed" : " refused"));
             if (deadLetters != null) {
                 node.cluster.deadLetters.answered(node, deadLetters, number, isConfirmed);
@@ -101,7 +101,7 @@ final class SimulatedClient {
         }
 
         @Override
-        public void finished() {
+        public void onFinished() {
             channels.remove(key);
         }
     }
@@ -112,7 +112,7 @@ final class SimulatedClient {
 
     void crash() {
         channels.clear();
-        leader = ReplicaSet.NOBODY;
+        leader = ReplicaSet.NO_NODE;
         epoch = 0;
         isSubscribed = false;
         incarnation = 0;
@@ -123,7 +123,7 @@ final class SimulatedClient {
     int unanswered() {
         return channels.values().stream()
                 .filter(each -> each.deadLetters == null)
-                .mapToInt(each -> each.core.unanswered())
+                .mapToInt(each -> each.core.pendingCount())
                 .sum();
     }
 
@@ -138,7 +138,7 @@ final class SimulatedClient {
     void deadLettersSettled(Publisher deadLetters, MessageId floor, IdRangeSet settledDeadLetters) {
         Channel channel = channels.get(keyOf(deadLetters));
         if (channel != null) {
-            channel.core.deadLettersSettled(floor, settledDeadLetters);
+            channel.core.sendDeadLettersSettled(floor, settledDeadLetters);
         }
     }
 
@@ -170,7 +170,7 @@ final class SimulatedClient {
         }
         Channel channel = new Channel(key, deadLetters);
         channels.put(key, channel);
-        channel.core.leader(leader, epoch, connection());
+        channel.core.updateLeader(leader, epoch, connection());
         return channel;
     }
 
@@ -184,7 +184,7 @@ final class SimulatedClient {
             orphans.clear();
             List<Channel> former = new ArrayList<>(channels.values());
             channels.clear();
-            former.forEach(each -> each.core.deleted());
+            former.forEach(each -> each.core.onQueueDeleted());
         }
     }
 
@@ -195,12 +195,12 @@ final class SimulatedClient {
         leader = nowLeader;
         epoch = nowEpoch;
         for (Channel each : List.copyOf(channels.values())) {
-            each.core.leader(leader, epoch, connection());
+            each.core.updateLeader(leader, epoch, connection());
         }
     }
 
     private long connection() {
-        return leader == ReplicaSet.NOBODY || leader == node.number
+        return leader == ReplicaSet.NO_NODE || leader == node.number
                 ? 0
                 : node.cluster.network.noticed(node.index(), leader - 1);
     }
@@ -209,7 +209,7 @@ final class SimulatedClient {
         if (peer == leader) {
             isSubscribed = false;
             for (Channel each : List.copyOf(channels.values())) {
-                each.core.leader(leader, epoch, connection());
+                each.core.updateLeader(leader, epoch, connection());
             }
         }
     }
@@ -224,7 +224,7 @@ final class SimulatedClient {
     // ---- publishing
 
     void publish(long now) {
-        if (incarnation == 0 || unanswered() >= UNANSWERED_MAX || !node.isReady) {
+        if (incarnation == 0 || unanswered() >= MAX_UNANSWERED || !node.isReady) {
             return;
         }
         Channel channel = channel();
@@ -252,7 +252,7 @@ final class SimulatedClient {
         if (open.isEmpty() || (open.size() < 2 && node.cluster.random.nextInt(12) == 0)) {
             channel = new Channel(new ChannelKey(node.number, node.boot, ++nextChannel));
             channels.put(channel.key, channel);
-            channel.core.leader(leader, epoch, connection());
+            channel.core.updateLeader(leader, epoch, connection());
         } else {
             channel = open.get(node.cluster.random.nextInt(open.size()));
         }
@@ -272,7 +272,7 @@ final class SimulatedClient {
     void answered(ChannelKey key, long queue, OriginMessage.ToOrigin message) {
         Channel channel = channels.get(key);
         if (channel != null && channel.queue == queue) {
-            channel.core.received(message);
+            channel.core.onMessage(message);
         }
     }
 
@@ -296,7 +296,7 @@ final class SimulatedClient {
     }
 
     private void subscribe() {
-        if (leader != ReplicaSet.NOBODY && incarnation != 0) {
+        if (leader != ReplicaSet.NO_NODE && incarnation != 0) {
             isSubscribed = true;
             session++;
             orphans.addAll(unsettled.values());
@@ -365,7 +365,7 @@ final class SimulatedClient {
     private boolean commit(long now) {
         boolean hasDeliveries = !orphans.isEmpty() || (isSubscribed && delivered > settled);
         Random random = node.cluster.transactionRandom;
-        if (!hasDeliveries || !node.isReady || unanswered() >= UNANSWERED_MAX || random.nextInt(3) != 0) {
+        if (!hasDeliveries || !node.isReady || unanswered() >= MAX_UNANSWERED || random.nextInt(3) != 0) {
             return false;
         }
         IdRangeSetBuilder ids = new IdRangeSetBuilder();
@@ -384,7 +384,7 @@ final class SimulatedClient {
         }
         for (SimulatedConsumer.Deliver each : taken) {
             ids.add(each.id().epoch(), each.id().index());
-            acked.add(each.origin());
+            acked.add(each.publishId());
         }
         Channel channel = channel();
         long number = channel.next++;

@@ -87,7 +87,7 @@ final class SimulatedCluster {
     private final boolean isUncleanAllowed;
     final boolean hasPolicyChanges;
     final boolean hasQueueChanges;
-    final boolean hasDamage;
+    final boolean hasCorruption;
     private final boolean isSlowDisk;
     private int inSyncMin;
     private final double faultRate;
@@ -161,7 +161,7 @@ final class SimulatedCluster {
         metadata = new SimulatedMetadata(random);
         int drawn = random.nextInt(6) == 0 ? 2 : random.nextInt(5) == 0 ? 4 : 3;
         int count = role == Role.NONE || role == Role.FORECAST ? drawn : 3;
-        network = new SimulatedNetwork(role == Role.CHANGING ? MemberChanges.NODES_EVER_MAX : count);
+        network = new SimulatedNetwork(role == Role.CHANGING ? MemberChanges.MAX_NODES_EVER : count);
         isUncleanAllowed = random.nextBoolean();
         Map<String, Object> length = random.nextInt(3) == 0
                 ? Map.of("x-max-length", 3L)
@@ -177,7 +177,7 @@ final class SimulatedCluster {
         publishDeadline = STEP_NANOS * (random.nextInt(4) == 0 ? 150 : 100_000);
         hasPolicyChanges = random.nextInt(5) < 2;
         hasQueueChanges = random.nextInt(5) < 2 && !role.isDeadLettering();
-        hasDamage = random.nextInt(5) < 2 && role != Role.NEIGHBOUR && role != Role.ACCIDENTS;
+        hasCorruption = random.nextInt(5) < 2 && role != Role.NEIGHBOUR && role != Role.ACCIDENTS;
         isSlowDisk = random.nextInt(2) == 0;
         inSyncMin = random.nextInt(6) == 0 ? 2 : 1;
         random.nextInt(); // Unused. RuleMutationTest knows seeds that depend on the number of random draws.
@@ -321,10 +321,10 @@ final class SimulatedCluster {
                         (long) recordedInSyncMin())))));
         for (SimulatedNode each : nodes) {
             each.boot = 0;
-            apply(new ClusterCommand.NodeUp(each.name, 1, each.store, NodeRole.BROKER, each.damaged));
+            apply(new ClusterCommand.NodeUp(each.name, 1, each.store, NodeRole.BROKER, each.corrupt));
         }
         if (role == Role.ACCIDENTS) {
-            apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.DISK_RECOVERY.flag())));
+            apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.DISK_RECOVERY.flag())));
         }
         if (evictions != null) {
             evictions.announceZones();
@@ -517,7 +517,7 @@ final class SimulatedCluster {
         Drain last = new Drain(this, leadingReplica());
         drain = last;
         for (int step = 0; step < REST_STEPS; step++) {
-            if (last.isDone(leadingReplica()) && leadingReplica().leader.isQuiet()) {
+            if (last.isDone(leadingReplica()) && leadingReplica().leader.isQuiescent()) {
                 return last.taken();
             }
             step();
@@ -554,7 +554,7 @@ final class SimulatedCluster {
         for (SimulatedNode each : nodes) {
             each.isCutOff = false;
             if (!each.isAlive) {
-                each.damaged = Set.of();
+                each.corrupt = Set.of();
                 each.start();
             }
         }
@@ -568,7 +568,7 @@ final class SimulatedCluster {
         }
         faults.addMissing();
         // As the placement controller does. A queue that stays without a leader for another reason fails the run.
-        if (placement.waitsInVain() && step > 3000 && step % 1000 == 0) {
+        if (placement.isStuckLeaderless() && step > 3000 && step % 1000 == 0) {
             metadata.command(new ClusterCommand.ForceLeader(placement.incarnation()));
         }
         nodes.stream()

@@ -27,7 +27,7 @@ final class SimulatedConsumer {
     record Close(long incarnation) {}
 
     /** Sent by the leader to the client. */
-    record Deliver(long incarnation, long epoch, long session, long number, MessageId id, PublishId origin) {}
+    record Deliver(long incarnation, long epoch, long session, long number, MessageId id, PublishId publishId) {}
 
     /** Sent by the leader to the client: it has no such session. */
     record Ended(long session) {}
@@ -75,12 +75,12 @@ final class SimulatedConsumer {
         }
 
         @Override
-        public boolean wantsIds() {
+        public boolean needsMessageIds() {
             return true;
         }
 
         @Override
-        public void identified(long number, long epoch, long index) {
+        public void onMessageId(long number, long epoch, long index) {
             identified = new MessageId(epoch, index);
         }
 
@@ -107,17 +107,18 @@ final class SimulatedConsumer {
         }
 
         private void checkContent(Message message) {
-            PublishId origin = message.origin();
-            ChannelKey channel = new ChannelKey(origin.node(), origin.boot(), origin.channel());
-            if (!origin.isDeadLetter()
+            PublishId publishId = message.origin();
+            ChannelKey channel = new ChannelKey(publishId.node(), publishId.boot(), publishId.channel());
+            if (!publishId.isDeadLetter()
                     && !Arrays.equals(
-                            message.body(), SimulatedClient.bodyOf(replica.node.cluster, channel, origin.number()))) {
-                throw new Violation("I1 " + origin + " has the body of another message");
+                            message.body(),
+                            SimulatedClient.bodyOf(replica.node.cluster, channel, publishId.number()))) {
+                throw new Violation("I1 " + publishId + " has the body of another message");
             }
         }
 
         @Override
-        public void cancelled(CancelReason reason) {
+        public void onCancelled(CancelReason reason) {
             replica.node.tell(client, new Ended(subscribe.session()));
         }
     }

@@ -100,7 +100,7 @@ final class SimulatedDeadLetters {
             return DeadLetterSink.NONE;
         }
         DeadLetterRouter router = routers.computeIfAbsent(node.executor, fresh -> router(node));
-        return router.sinkOf(
+        return router.createSink(
                 SimulatedCluster.QUEUE, new DeadLetterSource(leader.stream.incarnation(), epoch), node.executor);
     }
 
@@ -119,7 +119,7 @@ final class SimulatedDeadLetters {
     void answered(SimulatedNode there, Publisher deadLetters, long number, boolean isConfirmed) {
         SimulatedNode here = there.counterpart;
         if (here.replica != null) {
-            here.later(here.replica, () -> deadLetters.answered(number, isConfirmed));
+            here.later(here.replica, () -> deadLetters.onPublishResult(number, isConfirmed));
         }
     }
 
@@ -166,7 +166,7 @@ final class SimulatedDeadLetters {
     private boolean isEmpty() {
         SimulatedReplica leader = source.leadingReplica();
         long[] waiting = new long[1];
-        leader.node.inBatch(() -> waiting[0] = leader.queue.statistics().deadLettering());
+        leader.node.inBatch(() -> waiting[0] = leader.queue.statistics().pendingDeadLetters());
         return waiting[0] == 0 && source.isAtRest();
     }
 
@@ -230,17 +230,17 @@ final class SimulatedDeadLetters {
         }
 
         @Override
-        public void publishAgain(Publisher publisher, long number, Message message) {
+        public void publishRedelivered(Publisher publisher, long number, Message message) {
             there(client -> client.publishDeadLetter(publisher, number, message, true));
         }
 
         @Override
-        public void deadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {
+        public void onDeadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {
             there(client -> client.deadLettersSettled(publisher, floor, deadLetters));
         }
 
         @Override
-        public void publisherClosed(Publisher publisher) {
+        public void onPublisherClosed(Publisher publisher) {
             there(client -> client.deadLettersClosed(publisher));
         }
 

@@ -138,28 +138,28 @@ final class SimulatedDisk {
     }
 
     /** The record of a message becomes unreadable. @return the publish that brought the message */
-    Optional<PublishId> damage(Random random) {
-        Map<PublishId, Runnable> damages = new LinkedHashMap<>();
+    Optional<PublishId> corrupt(Random random) {
+        Map<PublishId, Runnable> corruptions = new LinkedHashMap<>();
         for (Stream each : streams()) {
             List<byte[]> written = streams.get(each).written;
             for (int at = 0; at < written.size(); at++) {
                 int hit = at;
-                PublishId origin = origin(written.get(at));
-                if (origin != null) {
-                    damages.put(origin, () -> written.set(hit, new byte[0]));
+                PublishId publishId = origin(written.get(at));
+                if (publishId != null) {
+                    corruptions.put(publishId, () -> written.set(hit, new byte[0]));
                 }
             }
         }
-        if (damages.isEmpty()) {
+        if (corruptions.isEmpty()) {
             return Optional.empty();
         }
-        PublishId chosen = List.copyOf(damages.keySet()).get(random.nextInt(damages.size()));
-        damages.get(chosen).run();
+        PublishId chosen = List.copyOf(corruptions.keySet()).get(random.nextInt(corruptions.size()));
+        corruptions.get(chosen).run();
         return Optional.of(chosen);
     }
 
     /** Whether a record of the replica is unreadable. */
-    boolean isDamaged(Stream stream) {
+    boolean isCorrupt(Stream stream) {
         return records(stream).stream().anyMatch(record -> record.length == 0);
     }
 
@@ -168,7 +168,7 @@ final class SimulatedDisk {
             return null;
         }
         MessageCopy copy = ReplicaRecordCodec.copyOf(ReplicaRecordCodec.decode(ByteBuffer.wrap(record)));
-        return copy == null ? null : copy.origin();
+        return copy == null ? null : copy.publishId();
     }
 
     /** The process crashes. */

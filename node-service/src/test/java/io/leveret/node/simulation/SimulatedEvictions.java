@@ -49,7 +49,7 @@ final class SimulatedEvictions {
         if (random.nextBoolean()) {
             return;
         }
-        cluster.apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.ZONE_AWARE_EVICTION.flag())));
+        cluster.apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.ZONE_AWARE_EVICTION.flag())));
         for (SimulatedNode each : cluster.nodes) {
             if (random.nextInt(8) != 0) {
                 zones.put(each.number, random.nextBoolean() ? "east" : "west");

@@ -83,7 +83,7 @@ final class SimulatedMetadata {
 
     static int number(ClusterImage image, @Nullable NodeName name) {
         ClusterNode node = name == null ? null : image.node(name);
-        return node == null ? ReplicaSet.NOBODY : node.number();
+        return node == null ? ReplicaSet.NO_NODE : node.number();
     }
 
     static @Nullable ReplicaSet replicas(ClusterImage image, QueueName queue) {

@@ -40,7 +40,7 @@ final class SimulatedNode {
     /** Whether the node gets no metadata, and its proposals do not reach the log. */
     boolean isCutOff;
 
-    Set<Long> damaged = Set.of();
+    Set<Long> corrupt = Set.of();
     int applied;
     boolean isReady;
 
@@ -189,10 +189,10 @@ final class SimulatedNode {
             if (replica != null && replica.leader != null) {
                 replica.resign();
             } else if (replica != null && replica.mirror != null) {
-                replica.mirror.disconnected(replica.placement.leader());
+                replica.mirror.onDisconnected(replica.placement.leader());
                 connectedEpoch = 0;
             }
-            client.leader(ReplicaSet.NOBODY, 0);
+            client.leader(ReplicaSet.NO_NODE, 0);
             return;
         }
         ReplicaSet.Replica recorded = placement == null ? null : placement.replica(number);
@@ -241,14 +241,14 @@ final class SimulatedNode {
     }
 
     private void connectMirror(ReplicaSet placement) {
-        if (replica.mirror == null || placement.leader() == ReplicaSet.NOBODY) {
+        if (replica.mirror == null || placement.leader() == ReplicaSet.NO_NODE) {
             return;
         }
         long via = cluster.network.noticed(index(), placement.leader() - 1);
         if (connectedEpoch != placement.epoch() || connectedVia != via) {
             connectedEpoch = placement.epoch();
             connectedVia = via;
-            replica.mirror.connected(placement.leader());
+            replica.mirror.onConnected(placement.leader());
         }
     }
 
@@ -327,7 +327,7 @@ final class SimulatedNode {
         boolean isLeading = replica != null && replica.leader != null && replica.stream.incarnation() == incarnation;
         if (message instanceof OriginMessage.ToLeader origin) {
             if (isLeading) {
-                replica.served.received(origin);
+                replica.served.onOriginMessage(origin);
             } else {
                 answer(
                         origin.channel(),
@@ -375,11 +375,11 @@ final class SimulatedNode {
         }
         inBatch(() -> {
             if (replica != null && replica.leader != null) {
-                replica.leader.disconnected(peer);
+                replica.leader.onDisconnected(peer);
                 closeConsumers(each -> each.client() == peer);
             }
             if (replica != null && replica.mirror != null && isReady) {
-                replica.mirror.disconnected(peer);
+                replica.mirror.onDisconnected(peer);
                 connectMirror(replica.placement);
             }
             client.reconnected(peer);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Gives the queue of a {@link SimulatedCluster} random policies, and takes the steps of the placement controller. */
 final class SimulatedPolicies {
     private static final int CALM_STEPS = 3_000;
-    private static final int STEPS_MAX = 30;
+    private static final int MAX_STEPS = 30;
 
     private final SimulatedCluster cluster;
 
@@ -66,13 +66,13 @@ final class SimulatedPolicies {
     @Nullable
     MirroringPolicy policy() {
         ClusterImage image = cluster.metadata.newest();
-        return new ClusterEdit(image, image.index()).mirroring(SimulatedCluster.QUEUE);
+        return new ClusterEdit(image, image.index()).mirroringPolicy(SimulatedCluster.QUEUE);
     }
 
     /** Ends the faults, and runs until neither the controller nor the mirrors have anything left to do. */
     void settle() {
         configureLeaders();
-        for (int step = 0; step < STEPS_MAX; step++) {
+        for (int step = 0; step < MAX_STEPS; step++) {
             cluster.calm(CALM_STEPS);
             ClusterCommand next = nextStep();
             if (next != null) {
@@ -112,7 +112,7 @@ final class SimulatedPolicies {
                 .filter(each -> image.isLive(each) && !queue.isInSync(each))
                 .count();
         return leader != null
-                && leader.isQuiet()
+                && leader.isQuiescent()
                 && behind
                         == leader.sessions().stream()
                                 .filter(each -> each.missingCount() > 0 && !each.isSynchronising)
@@ -122,14 +122,14 @@ final class SimulatedPolicies {
     private @Nullable ClusterCommand nextStep() {
         ClusterImage image = cluster.metadata.newest();
         QueuePlacement queue = image.placement(SimulatedCluster.QUEUE);
-        PlacementStep step = queue == null ? null : PlacementPlanner.next(new PlannedLoads(image), queue, policy());
+        PlacementStep step = queue == null ? null : PlacementPlanner.nextStep(new PlannedLoads(image), queue, policy());
         if (step instanceof PlacementStep.Add add) {
-            return new ClusterCommand.AddReplica(List.of(add.of(queue)));
+            return new ClusterCommand.AddReplica(List.of(add.toCommandStep(queue)));
         } else if (step instanceof PlacementStep.Remove remove) {
-            return new ClusterCommand.RemoveReplica(List.of(remove.of(queue)));
+            return new ClusterCommand.RemoveReplica(List.of(remove.toCommandStep(queue)));
         } else if (step instanceof PlacementStep.Lead lead) {
-            return new ClusterCommand.Move(List.of(lead.of(queue)));
+            return new ClusterCommand.Move(List.of(lead.toCommandStep(queue)));
         }
-        return step instanceof PlacementStep.Force force ? force.of(queue) : null;
+        return step instanceof PlacementStep.Force force ? force.toCommand(queue) : null;
     }
 }

@@ -66,7 +66,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     /** The real journal, if the node has one. */
     SharedJournal.@Nullable Stream journal;
 
-    private final SuccessorSelector nextLeader = new SuccessorSelector(this);
+    private final SuccessorSelector successorSelector = new SuccessorSelector(this);
     private int appended;
     private final int recovered;
     private final Map<MirrorSession, List<ReplicaRecord.Event>> outgoing = new LinkedHashMap<>();
@@ -83,7 +83,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
 
     void place(ReplicaSet next) {
         placement = next;
-        if (leader != null && !leader.placement(next)) {
+        if (leader != null && !leader.updatePlacement(next)) {
             resign();
         }
         if (leader != null) {
@@ -96,8 +96,8 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     }
 
     void resign() {
-        served.end();
-        nextLeader.ended();
+        served.close();
+        successorSelector.reset();
         served = null;
         leader = null;
         queue = null;
@@ -107,16 +107,16 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
 
     private void lead(ReplicaSet next) {
         if (mirror != null) {
-            hello = mirror.hello();
+            hello = mirror.lastHelloNumber();
             mirror = null;
         }
         node.cluster.trace(() -> "node " + node.number + " leads " + next.epoch() + ": " + Seams.describe(state));
         IdRangeSet delivered = Handover.of(state, next).delivered();
         LeaderCore core = node.cluster.seams.leader(state, next, node.cluster.settings(), this, this);
         leader = core;
-        core.copiedWhile(() -> node.cluster.role == SimulatedCluster.Role.SITE);
+        core.setReplicatedCheck(() -> node.cluster.role == SimulatedCluster.Role.SITE);
         if (node.cluster.evictions != null) {
-            core.evictBy(node.cluster.evictions.of(node));
+            core.enableEviction(node.cluster.evictions.of(node));
         }
         node.cluster.ledger(stream.incarnation()).checkRecovered(node.number, next.epoch(), state);
         queue = new QueueLeader(
@@ -147,18 +147,18 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     }
 
     @Override
-    public void lastConsumerLeft() {
+    public void onLastConsumerLeft() {
         // The simulation has no auto-delete queues.
     }
 
     @Override
-    public void expired() {
+    public void onExpired() {
         throw new IllegalStateException("queues do not expire here");
     }
 
     /** The placement controller asks for another leader. */
     void beginMove(int to) {
-        nextLeader.to(served.plannedMove(), to, node.cluster.now());
+        successorSelector.startMoveTo(served.plannedMove(), to, node.cluster.now());
     }
 
     private MessageId append(LeaderCore core, QueueEvent event) {
@@ -182,7 +182,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
                     node.number, new ReplicaMessage.SessionId(node.boot, stream.generation(), hello), state, this);
             mirror = core;
         }
-        core.placement(next);
+        core.updatePlacement(next);
     }
 
     /** The end of a batch: commits events, and sends collected messages. */
@@ -191,16 +191,16 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
         if (core != null) {
             served.endOfBatch();
             if (node.cluster.deadLetters != null && node.cluster.deadLetters.isToldAtOnce) {
-                queue.committed(state.end(), state.end());
+                queue.onCommitted(state.end(), state.end());
             }
-            if (served.plannedMove().isUnderWay()) {
-                nextLeader.advance(served.plannedMove(), node.cluster.now());
+            if (served.plannedMove().isInProgress()) {
+                successorSelector.advance(served.plannedMove(), node.cluster.now());
             }
             flushStreams(core);
             node.cluster.ledger(stream.incarnation()).transientDuplicates(Seams.transientDuplicates(state));
             node.cluster.ledger(stream.incarnation()).committed(core.epoch(), state, core.committed(), core.durable());
         } else if (mirror != null) {
-            hello = mirror.hello();
+            hello = mirror.lastHelloNumber();
             mirror.flush();
         }
     }
@@ -222,10 +222,10 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     void received(int from, ReplicaMessage message) {
         if (message instanceof ReplicaMessage.ToLeader toLeader) {
             if (leader != null) {
-                leader.received(from, toLeader);
+                leader.onMessage(from, toLeader);
             }
         } else if (message instanceof ReplicaMessage.ToMirror toMirror && mirror != null) {
-            mirror.received(from, toMirror);
+            mirror.onMessage(from, toMirror);
         }
     }
 
@@ -248,7 +248,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     void fsynced() {
         int synced = node.disk.synced(stream) - recovered;
         if (synced > 0) {
-            state.durable(synced);
+            state.markDurable(synced);
         }
     }
 
@@ -276,7 +276,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     }
 
     @Override
-    public void released(LiveMessage entry) {
+    public void onReleased(LiveMessage entry) {
         if (journal != null) {
             journal.released(entry);
         }
@@ -299,7 +299,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     public void readForMerge(ReplicaMessage.SessionId session, IdRangeSet covered, List<LiveMessage> wanted) {
         readCopies(wanted, copies -> {
             if (mirror != null) {
-                mirror.bodiesRead(session, covered, copies);
+                mirror.onBodiesRead(session, covered, copies);
             }
         });
     }
@@ -307,14 +307,14 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     // ---- what a leader does
 
     @Override
-    public void stream(ReplicaRecord.Event event, List<MirrorSession> sessions) {
+    public void sendEvent(ReplicaRecord.Event event, List<MirrorSession> sessions) {
         node.cluster.ledger(stream.incarnation()).appended(event);
         sessions.forEach(each ->
                 outgoing.computeIfAbsent(each, none -> new ArrayList<>()).add(event));
     }
 
     @Override
-    public void committed(List<MirrorSession> sessions) {
+    public void onCommitted(List<MirrorSession> sessions) {
         sessions.forEach(each -> outgoing.computeIfAbsent(each, none -> new ArrayList<>()));
     }
 
@@ -322,7 +322,7 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     public void readForBackfill(MirrorSession session, List<LiveMessage> wanted) {
         readCopies(wanted, copies -> {
             if (leader != null) {
-                leader.bodiesRead(session, copies);
+                leader.onBodiesRead(session, copies);
             }
         });
     }
@@ -353,9 +353,9 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     }
 
     @Override
-    public void read(List<BodyReader.Request> requests, BodyReader.BodyCallback completion) {
+    public void read(List<BodyReader.Request> requests, BodyReader.BodyCallback bodyCallback) {
         if (journal != null) {
-            journal.read(requests, completion);
+            journal.read(requests, bodyCallback);
             return;
         }
         node.later(this, () -> {
@@ -363,14 +363,14 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
             for (BodyReader.Request each : requests) {
                 messages.add(message(each.id(), each.position()));
             }
-            completion.completed(messages);
+            bodyCallback.onRead(messages);
         });
     }
 
     @Override
-    public @Nullable MessageId accept(Message message, @Nullable PublishId origin, long floor, boolean isResent) {
+    public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
         checkNotPassive("accepts");
-        return queue.publish(message, origin, floor, isResent);
+        return queue.publish(message, publishId, floor, isResent);
     }
 
     private void checkNotPassive(String act) {
@@ -392,19 +392,19 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
     }
 
     @Override
-    public void merged(MessageId id) {
+    public void onMerged(MessageId id) {
         node.cluster.coverage.merges++;
         LiveMessage entry = state.queue().live().next(new MessageId(id.epoch(), id.index() - 1));
         if (entry == null || !entry.id().equals(id) || !entry.isRedelivered()) {
             throw new Violation("I5 " + id + " is merged as " + entry + ", and was perhaps delivered before");
         }
         if (queue != null) {
-            queue.merged(id);
+            queue.onMerged(id);
         }
     }
 
     @Override
-    public void answer(ChannelKey channel, long from, long to, boolean isConfirmed) {
+    public void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed) {
         if (isConfirmed) {
             node.cluster.ledger(stream.incarnation()).answering(channel, from, to, placement);
         } else {
@@ -412,14 +412,14 @@ final class SimulatedReplica implements LeaderOutput, MetadataProposals, BodyRea
             boolean isEnough = placement.replicas().stream()
                             .filter(ReplicaSet.Replica::isInSync)
                             .count()
-                    >= node.cluster.settings().inSyncMin();
+                    >= node.cluster.settings().minInSync();
             node.cluster.ledger(stream.incarnation()).refusing(channel, from, to, isEnough ? state : null);
         }
         node.answer(channel, stream.incarnation(), new OriginMessage.PublishResult(channel, from, to, isConfirmed));
     }
 
     @Override
-    public void notLeader(ChannelKey channel, long epoch, long session) {
+    public void sendNotLeader(ChannelKey channel, long epoch, long session) {
         node.answer(channel, stream.incarnation(), new OriginMessage.NotLeader(channel, epoch, session));
     }
 

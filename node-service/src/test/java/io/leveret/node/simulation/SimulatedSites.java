@@ -122,7 +122,7 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
     private static void change(SimulatedCluster cluster, UnaryOperator<VhostReplicationState> change) {
         VhostReplicationState next = change.apply(
                         cluster.metadata.newest().definitions().replication(VHOST))
-                .revised();
+                .nextRevision();
         cluster.apply(new ClusterCommand.Define(new DefinitionChange.SetReplication(VHOST, next)));
     }
 
@@ -147,14 +147,15 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
 
     private void round() {
         ClusterImage there = active.metadata.newest();
-        long base = EpochRanges.above(passive.metadata.newest(), VHOST, EpochRanges.base(there, VHOST), there.index());
+        long base = EpochRanges.requiredPassiveBase(
+                passive.metadata.newest(), VHOST, EpochRanges.base(there, VHOST), there.index());
         if (base != passive.metadata.newest().definitions().replication(VHOST).epochBase()) {
             change(passive, current -> current.withEpochBase(base));
         }
         SimulatedReplica leader = leader(active);
         now += 100;
         if (leader != null && leader.leader.committed().equals(leader.state.end())) {
-            IdRangeSet live = leader.state.queue().live().runs();
+            IdRangeSet live = leader.state.queue().live().ids();
             moments.put(
                     now,
                     new Moment(
@@ -171,9 +172,9 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
                         random::nextLong)
                 : copy;
         try {
-            copy.round(now, false);
-            if (copy.untilMillis() > until) {
-                until = copy.untilMillis();
+            copy.runRound(now, false);
+            if (copy.syncedUntilMillis() > until) {
+                until = copy.syncedUntilMillis();
                 checkPromise();
             }
         } catch (IOException e) {
@@ -197,9 +198,9 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
             return;
         }
         promisesChecked++;
-        IdRangeSet held = here.state.queue().live().runs();
+        IdRangeSet held = here.state.queue().live().ids();
         IdRangeSet lacking =
-                then.live.intersection(there.state.queue().live().runs()).minus(held);
+                then.live.intersection(there.state.queue().live().ids()).minus(held);
         IdRangeSet stale = then.settled.intersection(held);
         if (!lacking.isEmpty() || !stale.isEmpty()) {
             throw new Violation("I12 the copy lacks " + lacking + " and still has " + stale);
@@ -239,17 +240,18 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
     }
 
     private boolean isEqual() {
-        QueueCopyResponse.QueueStatus counts = copy == null || copy.progress().isEmpty()
-                ? null
-                : copy.progress().get(0).counts();
-        return counts != null
-                && counts.waiting() == 0
-                && counts.messages() == live(passive).size()
+        QueueCopyResponse.QueueStatus queueStatus =
+                copy == null || copy.progress().isEmpty()
+                        ? null
+                        : copy.progress().get(0).status();
+        return queueStatus != null
+                && queueStatus.unsent() == 0
+                && queueStatus.messages() == live(passive).size()
                 && Seams.messages(active.leadingReplica().state).equals(Seams.messages(passive.leadingReplica().state));
     }
 
     private static IdRangeSet live(SimulatedCluster cluster) {
-        return cluster.leadingReplica().state.queue().live().runs();
+        return cluster.leadingReplica().state.queue().live().ids();
     }
 
     private static @Nullable SimulatedReplica leader(SimulatedCluster cluster) {
@@ -263,7 +265,7 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
     }
 
     @Override
-    public List<QueueCopyResponse> askActive(List<QueueCopyRequest.Addressed> calls) throws IOException {
+    public List<QueueCopyResponse> sendToActive(List<QueueCopyRequest.Addressed> calls) throws IOException {
         List<QueueCopyResponse> answers = ask(active, calls);
         if (isFaulty && random.nextInt(30) == 0) {
             throw new IOException("the connection broke");
@@ -272,7 +274,7 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
     }
 
     @Override
-    public List<QueueCopyResponse> askPassive(List<QueueCopyRequest.Addressed> calls) {
+    public List<QueueCopyResponse> sendToPassive(List<QueueCopyRequest.Addressed> calls) {
         return ask(passive, calls);
     }
 
@@ -282,7 +284,7 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
     }
 
     private List<QueueCopyResponse> ask(SimulatedCluster cluster, List<QueueCopyRequest.Addressed> calls) {
-        return calls.stream().map(each -> ask(cluster, each.call())).toList();
+        return calls.stream().map(each -> ask(cluster, each.request())).toList();
     }
 
     private QueueCopyResponse ask(SimulatedCluster cluster, QueueCopyRequest call) {
@@ -290,7 +292,7 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
         SimulatedReplica leader = leader(cluster);
         if (leader != null && call instanceof QueueCopyRequest.Put put) {
             // A transient message that comes back is not journalled, so a restart knows its id as settled.
-            put.parts().stream()
+            put.fragments().stream()
                     .map(MessageFragment::copy)
                     .filter(each -> !each.message().isPersistent())
                     .forEach(each ->
@@ -301,8 +303,11 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
             QueueCopyCodec.write(asked, call);
             // A small budget makes a backlog of a few messages.
             AtomicLong budget = new AtomicLong(random.nextInt(2_000));
-            leader.node.inBatch(() -> leader.served.copy(
-                    QueueCopyCodec.readCall(new RecordReader(asked.toByteArray())), budget, cluster.now(), answer -> {
+            leader.node.inBatch(() -> leader.served.handleCopyRequest(
+                    QueueCopyCodec.readRequest(new RecordReader(asked.toByteArray())),
+                    budget,
+                    cluster.now(),
+                    answer -> {
                         RecordWriter out = new RecordWriter();
                         QueueCopyCodec.write(out, answer);
                         answers.add(out.toByteArray());
@@ -315,6 +320,6 @@ final class SimulatedSites implements VhostReplicator.ClusterAccess {
         }
         return answers.isEmpty() || (isFaulty && random.nextInt(40) == 0)
                 ? new QueueCopyResponse.Refused("no answer")
-                : QueueCopyCodec.readAnswer(new RecordReader(answers.get(0)));
+                : QueueCopyCodec.readResponse(new RecordReader(answers.get(0)));
     }
 }

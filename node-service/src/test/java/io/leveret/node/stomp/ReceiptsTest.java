@@ -12,26 +12,26 @@ class ReceiptsTest implements Receipts.Client {
     private final Receipts receipts = new Receipts(this);
 
     @Override
-    public void receipt(String id) {
+    public void sendReceipt(String id) {
         answers.add(id);
     }
 
     @Override
-    public void refused(String destination, String receipt) {
+    public void onSendRefused(String destination, String receipt) {
         answers.add("refused " + receipt);
     }
 
     private void confirm(long number, boolean isMultiple, boolean isConfirmed) {
-        receipts.confirmed(number, isMultiple, isConfirmed);
-        receipts.release();
+        receipts.onConfirm(number, isMultiple, isConfirmed);
+        receipts.flush();
     }
 
     @Test
     void anAnswerWaitsForAllEarlierSendsAlsoForThoseWithoutAReceipt() {
-        receipts.sent("slow", null);
-        receipts.sent("fast", "2");
-        receipts.add(0, () -> answers.add("other"));
-        receipts.sent("fast", "3");
+        receipts.onSend("slow", null);
+        receipts.onSend("fast", "2");
+        receipts.enqueue(0, () -> answers.add("other"));
+        receipts.onSend("fast", "3");
 
         confirm(2, false, true);
         confirm(3, false, true);
@@ -43,20 +43,20 @@ class ReceiptsTest implements Receipts.Client {
 
     @Test
     void nothingFollowsTheFirstRefusedSend() {
-        List.of("1", "2", "3", "4").forEach(each -> receipts.sent("q", each));
+        List.of("1", "2", "3", "4").forEach(each -> receipts.onSend("q", each));
 
         confirm(4, false, false);
         confirm(1, false, true);
         confirm(3, true, false);
-        receipts.add(0, () -> answers.add("other"));
+        receipts.enqueue(0, () -> answers.add("other"));
 
         assertThat(answers).containsExactly("1", "refused 2");
     }
 
     @Test
     void answersBehindAnUnconfirmedSendAreBounded() {
-        receipts.sent("slow", null);
-        IntStream.range(0, 100).forEach(each -> receipts.add(60_000, () -> {}));
+        receipts.onSend("slow", null);
+        IntStream.range(0, 100).forEach(each -> receipts.enqueue(60_000, () -> {}));
         assertThat(receipts.isFull()).isTrue();
 
         confirm(1, false, true);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** The codec with seeded random frames. A coverage-guided fuzzer can call the public method: see docs/internals/testing.md. */
 public class StompCodecTest {
-    private static final int BODY_BYTES_MAX = 300_000;
+    private static final int MAX_BODY_BYTES = 300_000;
     private static final int[] LETTERS =
             "ab:\\\n\r c/%é€\uD83D\uDE00\uFFFD".codePoints().toArray();
     private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 1_000);
@@ -37,11 +37,11 @@ public class StompCodecTest {
         long reservedMost;
 
         Decoded(byte[] bytes, IntSupplier pieces) {
-            FrameDecoder decoder = new FrameDecoder(this, this::reserve, BODY_BYTES_MAX, "limit");
+            FrameDecoder decoder = new FrameDecoder(this, this::reserve, MAX_BODY_BYTES, "limit");
             ByteBuf in = Unpooled.wrappedBuffer(bytes).writerIndex(0);
             while (in.writerIndex() < bytes.length) {
                 decoder.decode(in.writerIndex(Math.min(bytes.length, in.writerIndex() + pieces.getAsInt())));
-                assertThat(in.readableBytes()).isLessThan(FrameDecoder.HEAD_BYTES_MAX);
+                assertThat(in.readableBytes()).isLessThan(FrameDecoder.MAX_HEADER_SECTION_BYTES);
             }
             decoder.close();
             assertThat(reserved).isZero();
@@ -58,16 +58,16 @@ public class StompCodecTest {
         }
 
         @Override
-        public void begun(String command) {}
+        public void onCommand(String command) {}
 
         @Override
-        public void frame(Frame frame) {
+        public void onFrame(Frame frame) {
             frames.add(frame);
             all.add(frame.command() + frame.headers() + Arrays.hashCode(frame.body()));
         }
 
         @Override
-        public void malformed(StompException fault) {
+        public void onMalformedFrame(StompException fault) {
             all.add(fault.title() + ": " + fault.detail());
         }
     }
@@ -78,7 +78,7 @@ public class StompCodecTest {
         assertThat(new Decoded(input, () -> 1).all).isEqualTo(whole.all);
         for (Frame frame : whole.frames) {
             assertSurvives(frame.headers(), frame.body(), () -> 7);
-            tolerate(() -> ConnectParameters.of(frame).read(frame));
+            tolerate(() -> ConnectParameters.negotiate(frame).normalise(frame));
             tolerate(() -> {
                 Destination to = Destination.of(frame, "amq.topic");
                 QueueHeaders.fixedName(to, frame);
@@ -132,7 +132,7 @@ public class StompCodecTest {
             for (int i = random.nextInt(5); i > 0; i--) {
                 headers.put(text(), text());
             }
-            byte[] body = new byte[random.nextInt(random.nextInt(50) == 0 ? BODY_BYTES_MAX : 40)];
+            byte[] body = new byte[random.nextInt(random.nextInt(50) == 0 ? MAX_BODY_BYTES : 40)];
             random.nextBytes(body);
             assertSurvives(headers, body, () -> 1 + random.nextInt(1 + body.length));
         }
@@ -171,14 +171,14 @@ public class StompCodecTest {
                 .isZero();
         assertThat(new Decoded("SEND\ncontent-length:200000\n\n" + small + "x").reservedMost)
                 .isEqualTo(200_000);
-        Decoded unannounced = new Decoded("SEND\n\n" + "x".repeat(BODY_BYTES_MAX) + "\0");
-        assertThat(unannounced.reservedMost).isEqualTo(BODY_BYTES_MAX);
-        assertThat(unannounced.frames.get(0).body()).hasSize(BODY_BYTES_MAX);
+        Decoded unannounced = new Decoded("SEND\n\n" + "x".repeat(MAX_BODY_BYTES) + "\0");
+        assertThat(unannounced.reservedMost).isEqualTo(MAX_BODY_BYTES);
+        assertThat(unannounced.frames.get(0).body()).hasSize(MAX_BODY_BYTES);
     }
 
     @Test
     void eachFaultIsNamedOnceAndRepeatsNoSecret() {
-        String manyHeaders = IntStream.rangeClosed(0, FrameDecoder.HEADERS_MAX)
+        String manyHeaders = IntStream.rangeClosed(0, FrameDecoder.MAX_HEADERS)
                 .mapToObj(each -> each + ":\n")
                 .collect(Collectors.joining());
         Map.of(
@@ -196,9 +196,9 @@ public class StompCodecTest {
                         "bytes, not characters",
                         "SEND\ncontent-length:300001\n\n",
                         "may have 300000 bytes (limit)",
-                        "SEND\n\n" + "x".repeat(BODY_BYTES_MAX + 1),
+                        "SEND\n\n" + "x".repeat(MAX_BODY_BYTES + 1),
                         "may have 300000 bytes (limit)",
-                        "SEND\na:" + "x".repeat(FrameDecoder.HEAD_BYTES_MAX),
+                        "SEND\na:" + "x".repeat(FrameDecoder.MAX_HEADER_SECTION_BYTES),
                         "may have 65536 bytes",
                         "SEND\n" + manyHeaders,
                         "may have 256 headers")

@@ -85,7 +85,7 @@ class StompConnectionTest extends StompFixture {
 
     @Test
     void theDefaultUserIsOnlyForLoopbackAlsoBehindAProxy() throws Exception {
-        protocol = new StompProtocol(config(60_000, 0), addresses, null, Networks.ALL, BODY_BYTES_MAX, false, false);
+        protocol = new StompProtocol(config(60_000, 0), addresses, null, Networks.ALL, MAX_BODY_BYTES, false, false);
         String header = "PROXY TCP4 192.0.2.7 192.0.2.1 1234 61613\r\n";
         StompClient guest = socket();
         guest.write(header + "CONNECT\n\n\0");
@@ -117,18 +117,18 @@ class StompConnectionTest extends StompFixture {
         }
 
         @Override
-        public Authorizer rights(Account account) {
+        public Authorizer authorizerFor(Account account) {
             return this;
         }
 
         @Override
-        public Boolean known(AccessCheck question) {
+        public Boolean checkLocally(AccessCheck accessCheck) {
             return null;
         }
 
         @Override
-        public CompletionStage<Boolean> ask(AccessCheck question, Consumer<String> notes) {
-            return later(!question.toString().contains("secret"));
+        public CompletionStage<Boolean> checkRemotely(AccessCheck accessCheck, Consumer<String> notes) {
+            return later(!accessCheck.toString().contains("secret"));
         }
 
         @Override
@@ -198,11 +198,11 @@ class StompConnectionTest extends StompFixture {
         TlsConfig tls = new TlsConfig(
                 addresses,
                 () -> context,
-                TlsConfig.ClientCertificates.NEEDED,
+                TlsConfig.ClientCertificates.REQUIRED,
                 TlsConfig.UserNameSource.COMMON_NAME,
                 TlsProtocols.VERSIONS,
                 Runnable::run);
-        protocol = new StompProtocol(config(60_000, 0), List.of(), tls, null, BODY_BYTES_MAX, false, true);
+        protocol = new StompProtocol(config(60_000, 0), List.of(), tls, null, MAX_BODY_BYTES, false, true);
         broker();
         StompClient client = closedLater(
                 new StompClient(context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)));
@@ -216,9 +216,9 @@ class StompConnectionTest extends StompFixture {
 
     @Test
     void withImplicitConnectALargeFirstSendLogsIn() throws Exception {
-        protocol = new StompProtocol(config(60_000, 0), addresses, null, null, BODY_BYTES_MAX, true, false);
+        protocol = new StompProtocol(config(60_000, 0), addresses, null, null, MAX_BODY_BYTES, true, false);
 
-        socket().call("SEND", "x".repeat(BODY_BYTES_MAX), Q);
+        socket().call("SEND", "x".repeat(MAX_BODY_BYTES), Q);
 
         awaitReady("q", 1);
     }
@@ -277,7 +277,7 @@ class StompConnectionTest extends StompFixture {
         client().call("SEND", "copied", Q);
         VhostReplicationState passive = VhostReplicationState.NONE
                 .with(VhostReplicationState.Role.PASSIVE)
-                .revised();
+                .nextRevision();
         broker().definitions.agree(new DefinitionChange.SetReplication(new VhostName("/"), passive));
         StompClient client = client();
 

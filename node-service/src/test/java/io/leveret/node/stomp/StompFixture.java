@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 /** A broker in this JVM with STOMP on {@link #port}. A test may change the settings before its first client. */
 @Timeout(120)
 abstract class StompFixture {
-    static final int BODY_BYTES_MAX = 2 << 20;
+    static final int MAX_BODY_BYTES = 2 << 20;
 
     final int port = FreePorts.choose(1).get(0);
     final List<InetSocketAddress> addresses = List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -43,7 +43,7 @@ abstract class StompFixture {
     }
 
     StompProtocol plain(StompConfig config) {
-        return new StompProtocol(config, addresses, null, null, BODY_BYTES_MAX, false, false);
+        return new StompProtocol(config, addresses, null, null, MAX_BODY_BYTES, false, false);
     }
 
     MemoryBroker broker() {
@@ -91,7 +91,7 @@ abstract class StompFixture {
         }
         try (MemoryBroker ending = broker()) {
             await().until(() -> ending.server.connections().size() == 0);
-            await().until(() -> ending.server.clientBytes() == 0);
+            await().until(() -> ending.server.clientHeapBytes() == 0);
             await().until(() -> ending.memory.bytes() == 0);
         }
     }

@@ -120,7 +120,7 @@ class StompMessagesTest extends StompFixture {
 
         client.send("SEND", "kept", Q, "receipt:r");
         await().until(() -> lease.getNumberOfDependents() > 0);
-        definitions.upToDate();
+        definitions.fetchLatest();
         lease.complete(null);
 
         client.expect("RECEIPT");
@@ -352,7 +352,7 @@ class StompMessagesTest extends StompFixture {
 
     @Test
     void aLargeBinaryBodyArrivesWhole() throws Exception {
-        byte[] body = new byte[BODY_BYTES_MAX];
+        byte[] body = new byte[MAX_BODY_BYTES];
         new Random(1).nextBytes(body);
         StompClient client = client();
         client.call("SUBSCRIBE", "", Q, "id:0");
@@ -367,7 +367,7 @@ class StompMessagesTest extends StompFixture {
         StompClient client = client();
 
         client.send("SEND", "small", Q, "receipt:1");
-        client.send("SEND", new byte[4 * BODY_BYTES_MAX], Q, "receipt:2", "content-length:" + 4 * BODY_BYTES_MAX);
+        client.send("SEND", new byte[4 * MAX_BODY_BYTES], Q, "receipt:2", "content-length:" + 4 * MAX_BODY_BYTES);
 
         client.expect("RECEIPT");
         assertThat(assertClosedWith(client, "Frame too large", "stomp.max_frame_size")

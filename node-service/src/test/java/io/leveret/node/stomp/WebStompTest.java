@@ -46,7 +46,7 @@ class WebStompTest extends StompFixture {
                 addresses,
                 null,
                 null,
-                new WebSocketConfig("/ws", framing, BODY_BYTES_MAX, origins, usesHttpAuth));
+                new WebSocketConfig("/ws", framing, MAX_BODY_BYTES, origins, usesHttpAuth));
     }
 
     /** Collects whole messages, each after its type. */
@@ -127,7 +127,7 @@ class WebStompTest extends StompFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 200, 30_000, BODY_BYTES_MAX / 3})
+    @ValueSource(ints = {1, 200, 30_000, MAX_BODY_BYTES / 3})
     void eachFrameIsOneMessageWhateverItsSize(int letters) throws Exception {
         Page page = new Page().connect();
         String body = "€".repeat(letters);
@@ -205,7 +205,7 @@ class WebStompTest extends StompFixture {
         Page page = isLoggedIn ? new Page().connect() : new Page();
 
         page.socket.sendBinary(
-                UTF_8.encode((isLoggedIn ? "SEND" : "CONNECT") + "\n\n" + "x".repeat(2 * BODY_BYTES_MAX)), true);
+                UTF_8.encode((isLoggedIn ? "SEND" : "CONNECT") + "\n\n" + "x".repeat(2 * MAX_BODY_BYTES)), true);
 
         assertThat(page.next()).contains("Frame too large", words);
     }
@@ -289,7 +289,7 @@ class WebStompTest extends StompFixture {
     void overTls() throws Exception {
         SelfSignedTls tls = new SelfSignedTls();
         protocol = new WebStompProtocol(
-                config(60_000, 0), List.of(), tls.on(port), null, ((WebStompProtocol) protocol).web());
+                config(60_000, 0), List.of(), tls.on(port), null, ((WebStompProtocol) protocol).webSocketConfig());
         http = HttpClient.newBuilder().sslContext(tls.context()).build();
         scheme = "wss";
         Page page = new Page().connect();

@@ -19,7 +19,7 @@ class CertificateExpiryTest {
     private static final Instant AUTHORITY_END = Instant.parse("2040-01-01T00:00:00Z");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static CertificateBuilder certificate(String name, Instant end) {
         return new CertificateBuilder().subject("CN=" + name).notBefore(START).notAfter(end);
@@ -31,14 +31,14 @@ class CertificateExpiryTest {
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
         X509Bundle own = certificate("node", END).buildIssuedBy(authority);
-        Path chain = Files.writeString(folder.resolve("chain.pem"), own.getCertificatePathPEM());
-        Path authorities = Files.writeString(folder.resolve("ca.pem"), authority.getCertificatePEM());
-        Path store = folder.resolve("store.p12");
+        Path chain = Files.writeString(directory.resolve("chain.pem"), own.getCertificatePathPEM());
+        Path authorities = Files.writeString(directory.resolve("ca.pem"), authority.getCertificatePEM());
+        Path store = directory.resolve("store.p12");
         try (OutputStream out = Files.newOutputStream(store)) {
             own.toKeyStore("secret".toCharArray()).store(out, "secret".toCharArray());
         }
 
-        TlsFiles pem = new TlsFiles(chain, folder.resolve("key.pem"), null, authorities);
+        TlsFiles pem = new TlsFiles(chain, directory.resolve("key.pem"), null, authorities);
         assertThat(CertificateExpiry.ofChain(pem)).startsWith(END);
         assertThat(CertificateExpiry.ofAuthorities(pem)).containsExactly(AUTHORITY_END);
         TlsFiles pkcs12 = new TlsFiles(store, null, "secret", null);
@@ -48,7 +48,7 @@ class CertificateExpiryTest {
 
     @Test
     void aMissingFileIsReported() {
-        TlsFiles files = new TlsFiles(folder.resolve("none.pem"), folder.resolve("key.pem"), null, null);
+        TlsFiles files = new TlsFiles(directory.resolve("none.pem"), directory.resolve("key.pem"), null, null);
         assertThatThrownBy(() -> CertificateExpiry.ofChain(files)).isInstanceOf(UncheckedIOException.class);
     }
 }

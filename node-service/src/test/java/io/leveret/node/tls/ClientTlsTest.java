@@ -30,7 +30,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void depthLimitsTheIntermediateCertificates(@TempDir Path folder) throws Exception {
+    void depthLimitsTheIntermediateCertificates(@TempDir Path directory) throws Exception {
         X509Bundle root = authority("root").buildSelfSigned();
         X509Bundle server = new CertificateBuilder()
                 .subject("CN=localhost")
@@ -38,7 +38,7 @@ class ClientTlsTest {
                 .buildIssuedBy(authority("between").buildIssuedBy(root));
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(server.toKeyManagerFactory().getKeyManagers(), null, null);
-        String file = Files.writeString(folder.resolve("ca.pem"), root.getCertificatePEM())
+        String file = Files.writeString(directory.resolve("ca.pem"), root.getCertificatePEM())
                 .toString();
 
         assertThat(peer(context, Map.of("cacertfile", file, "depth", "1"))).isEqualTo("CN=localhost");

@@ -41,9 +41,9 @@ class EncryptedKeysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"AES-256-CBC", "DES-EDE3-CBC", "1.2.840.113549.3.7", "2.16.840.1.101.3.4.1.42"})
-    void aKeyOpensWithItsPasswordOnly(String cipher, @TempDir Path folder) throws Exception {
+    void aKeyOpensWithItsPasswordOnly(String cipher, @TempDir Path directory) throws Exception {
         Path both = Files.writeString(
-                folder.resolve("both.pem"),
+                directory.resolve("both.pem"),
                 own.getCertificatePEM() + encrypted(own.getKeyPair().getPrivate(), cipher));
 
         try (TlsFileWatcher bundles =
@@ -52,7 +52,7 @@ class EncryptedKeysTest {
                     .containsExactly(own.getCertificate().getEncoded());
         }
         assertThat(ClientTls.of(Map.of("certfile", both.toString(), "password", PASSWORD), false)
-                        .context())
+                        .createContext())
                 .isNotNull();
         assertThatThrownBy(() -> new TlsFileWatcher(new TlsFiles(both, both, "black tea", null), new RecordedFaults()))
                 .hasMessageContainingAll("both.pem", "Check its password");

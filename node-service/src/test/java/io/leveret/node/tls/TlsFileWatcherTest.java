@@ -17,7 +17,7 @@ class TlsFileWatcherTest {
     private final RecordedFaults faults = new RecordedFaults();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static X509Bundle selfSigned(CertificateBuilder builder, String name) throws Exception {
         return builder.subject("CN=" + name).setIsCertificateAuthority(true).buildSelfSigned();
@@ -25,10 +25,10 @@ class TlsFileWatcherTest {
 
     private TlsFiles write(X509Bundle certificate, X509Bundle key) throws Exception {
         return new TlsFiles(
-                Files.writeString(folder.resolve("node.pem"), certificate.getCertificatePEM()),
-                Files.writeString(folder.resolve("node.key"), key.getPrivateKeyPEM()),
+                Files.writeString(directory.resolve("node.pem"), certificate.getCertificatePEM()),
+                Files.writeString(directory.resolve("node.key"), key.getPrivateKeyPEM()),
                 null,
-                Files.writeString(folder.resolve("ca.pem"), certificate.getCertificatePEM()));
+                Files.writeString(directory.resolve("ca.pem"), certificate.getCertificatePEM()));
     }
 
     @Test
@@ -40,16 +40,16 @@ class TlsFileWatcherTest {
             TlsMaterial tls = watched.material();
             write(next, old);
             log.await("does not match the certificate");
-            Files.delete(folder.resolve("node.key"));
-            log.await("stay in use: " + folder.resolve("node.key"));
+            Files.delete(directory.resolve("node.key"));
+            log.await("stay in use: " + directory.resolve("node.key"));
             assertThat(log.has("reloaded")).isFalse();
             assertThat(tls.certificates()).containsExactly(old.getCertificate().getEncoded());
-            assertThat(tls.authorities().getAcceptedIssuers()).containsExactly(old.getCertificate());
+            assertThat(tls.trustManager().getAcceptedIssuers()).containsExactly(old.getCertificate());
 
             write(next, next);
             log.await("were reloaded; new connections use them: 'CN=new'");
             assertThat(tls.certificates()).containsExactly(next.getCertificate().getEncoded());
-            assertThat(tls.authorities().getAcceptedIssuers()).containsExactly(next.getCertificate());
+            assertThat(tls.trustManager().getAcceptedIssuers()).containsExactly(next.getCertificate());
         }
         faults.assertNone();
     }
@@ -62,10 +62,10 @@ class TlsFileWatcherTest {
             new CertificateBuilder().algorithm(CertificateBuilder.Algorithm.ed25519)
         }) {
             X509Bundle own = selfSigned(each, "own");
-            assertThat(LoadedTlsFiles.of(write(own, own)).certificates()).containsExactly(own.getCertificate());
+            assertThat(LoadedTlsFiles.load(write(own, own)).certificates()).containsExactly(own.getCertificate());
             for (X509Bundle other :
                     new X509Bundle[] {selfSigned(each, "a"), selfSigned(new CertificateBuilder(), "b")}) {
-                assertThatThrownBy(() -> LoadedTlsFiles.of(write(own, other))).hasMessageContaining("does not match");
+                assertThatThrownBy(() -> LoadedTlsFiles.load(write(own, other))).hasMessageContaining("does not match");
             }
         }
     }
@@ -73,16 +73,16 @@ class TlsFileWatcherTest {
     @Test
     void aKeystoreOpensWithItsPasswordAndAnErrorNamesTheFile() throws Exception {
         X509Bundle own = selfSigned(new CertificateBuilder(), "own");
-        Path store = folder.resolve("node.p12");
+        Path store = directory.resolve("node.p12");
         try (OutputStream out = Files.newOutputStream(store)) {
             own.toKeyStore("tea".toCharArray()).store(out, "tea".toCharArray());
         }
-        assertThat(LoadedTlsFiles.of(new TlsFiles(store, null, "tea", null)).certificates())
+        assertThat(LoadedTlsFiles.load(new TlsFiles(store, null, "tea", null)).certificates())
                 .containsExactly(own.getCertificate());
-        assertThatThrownBy(() -> LoadedTlsFiles.of(new TlsFiles(store, null, "coffee", null)))
+        assertThatThrownBy(() -> LoadedTlsFiles.load(new TlsFiles(store, null, "coffee", null)))
                 .hasMessageContaining("node.p12");
-        Path empty = Files.createFile(folder.resolve("empty.pem"));
-        assertThatThrownBy(() -> LoadedTlsFiles.of(new TlsFiles(store, null, "tea", empty)))
+        Path empty = Files.createFile(directory.resolve("empty.pem"));
+        assertThatThrownBy(() -> LoadedTlsFiles.load(new TlsFiles(store, null, "tea", empty)))
                 .hasMessageContaining("empty.pem");
     }
 }

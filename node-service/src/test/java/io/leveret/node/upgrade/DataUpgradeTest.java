@@ -85,7 +85,7 @@ class DataUpgradeTest {
     }
 
     @Test
-    void aKillAfterAnyStepLeadsToTheSameFolder() throws IOException {
+    void aKillAfterAnyStepLeadsToTheSameDirectory() throws IOException {
         node.upgrade().run();
         Map<String, Integer> converted = files(data);
         int steps = new DirectorySwap(data).steps().size();
@@ -118,14 +118,14 @@ class DataUpgradeTest {
     }
 
     @Test
-    void metadataThatTheLastReleaseTookForDamagedComesBack() throws Exception {
+    void metadataThatTheLastReleaseTookForCorruptComesBack() throws Exception {
         Files.move(StoredNode.last(data, "current").getParent(), data.resolve("metadata-damaged-7"));
         Files.writeString(data.resolve("metadata/begun"), "lost");
         node.run(DataUpgradeTest::expectWhole);
     }
 
     @Test
-    void damageInTheOriginalCostsOnlyTheMessageThatItHits() throws Exception {
+    void corruptionInTheOriginalCostsOnlyTheMessageThatItHits() throws Exception {
         ErrorLines.expect("is corrupt");
         String hit = published("old", 150, 151).get(0);
         for (Path each : FileTree.list(data.resolve("journal"))) {
@@ -141,7 +141,7 @@ class DataUpgradeTest {
     }
 
     @Test
-    void damagedMetadataChangesNothing() throws IOException {
+    void corruptMetadataChangesNothing() throws IOException {
         Files.write(StoredNode.last(data, "snapshot\\.[0-9_]+"), new byte[100]);
         original = files(data);
         expectRefusal("metadata is corrupt");

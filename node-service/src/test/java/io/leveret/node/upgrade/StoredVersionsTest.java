@@ -72,7 +72,7 @@ class StoredVersionsTest {
         for (int each : bytes) {
             out.putByte(each);
         }
-        return out.sealed();
+        return out.finishWithChecksum();
     }
 
     private static int crc(byte[] bytes, int length) {
@@ -164,23 +164,23 @@ class StoredVersionsTest {
 
     private static final class Unread implements RecoveryVisitor {
         @Override
-        public void checkpoint(long stream, CheckpointReader state) {}
+        public void onCheckpoint(long stream, CheckpointReader state) {}
 
         @Override
-        public boolean stored(long stream, long position, int type, ByteBuffer meta, int payloadBytes) {
+        public boolean onStoredRecord(long stream, long position, int type, ByteBuffer meta, int payloadBytes) {
             return true;
         }
 
         @Override
-        public void record(long stream, long position, int type, ByteBuffer payload) {}
+        public void onRecord(long stream, long position, int type, ByteBuffer payload) {}
 
         @Override
-        public void dropped(long stream) {}
+        public void onDropped(long stream) {}
 
         @Override
-        public void checkpointLost(long stream) {}
+        public void onCheckpointLost(long stream) {}
 
         @Override
-        public void damaged(long stream, String why) {}
+        public void onCorruption(long stream, String why) {}
     }
 }

@@ -43,7 +43,7 @@ class UnsupportedPatternCheckTest {
         definitions.agree(new DefinitionChange.PutPermission(new PermissionDefinition(USER, VHOST, ".*", "", ".*")));
         definitions.agree(new DefinitionChange.PutTopicPermission(
                 new TopicPermissionDefinition(USER, VHOST, "x", "^{username}", "")));
-        assertThat(UnsupportedPatternCheck.in(definitions.image())).isEmpty();
+        assertThat(UnsupportedPatternCheck.findWarnings(definitions.image())).isEmpty();
 
         definitions.agree(new DefinitionChange.PutPolicy(policy("endless", ENDLESS)));
         definitions.agree(new DefinitionChange.PutOperatorPolicy(policy("limit", ENDLESS)));
@@ -51,7 +51,7 @@ class UnsupportedPatternCheckTest {
         definitions.agree(
                 new DefinitionChange.PutTopicPermission(new TopicPermissionDefinition(USER, VHOST, "x", "", ENDLESS)));
 
-        assertThat(UnsupportedPatternCheck.in(definitions.image()))
+        assertThat(UnsupportedPatternCheck.findWarnings(definitions.image()))
                 .hasSize(4)
                 .allMatch(line -> line.contains("regular expression is too large"))
                 .anyMatch(line -> line.startsWith("the policy 'endless' of vhost '/' matches nothing"))
@@ -64,7 +64,8 @@ class UnsupportedPatternCheckTest {
         assertThat(matcher.forQueue("q").policy()).isEqualTo("good");
         assertThat(matcher.forQueue("other").policy()).isNull();
         PermissionChecker rights = new PermissionChecker(new Permissions(definitions), new Creator(USER));
-        assertThatThrownBy(() -> rights.publish(ExchangeName.of("/", "e"))).isInstanceOf(AccessRefusedException.class);
+        assertThatThrownBy(() -> rights.checkPublish(ExchangeName.of("/", "e")))
+                .isInstanceOf(AccessRefusedException.class);
     }
 
     private static PolicyDefinition policy(String name, String pattern) {

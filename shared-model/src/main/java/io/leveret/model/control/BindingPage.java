@@ -18,10 +18,11 @@ public record BindingPage(List<BindingView> bindings, int total, int matching, i
     public static final int SIZE = 100;
 
     /** Cuts a page from a list, and converts only its elements. A number beyond the end gives the last page. */
-    public static <T> BindingPage of(Collection<T> all, Predicate<T> filter, int page, Function<T, BindingView> view) {
-        List<T> matching = all.stream().filter(filter).toList();
-        int shown = Math.max(1, Math.min(page, (matching.size() + SIZE - 1) / SIZE));
-        List<T> rows = matching.subList((shown - 1) * SIZE, Math.min(matching.size(), shown * SIZE));
-        return new BindingPage(rows.stream().map(view).toList(), all.size(), matching.size(), shown);
+    public static <T> BindingPage of(
+            Collection<T> allBindings, Predicate<T> filter, int page, Function<T, BindingView> toView) {
+        List<T> matching = allBindings.stream().filter(filter).toList();
+        int pageNumber = Math.max(1, Math.min(page, (matching.size() + SIZE - 1) / SIZE));
+        List<T> rows = matching.subList((pageNumber - 1) * SIZE, Math.min(matching.size(), pageNumber * SIZE));
+        return new BindingPage(rows.stream().map(toView).toList(), allBindings.size(), matching.size(), pageNumber);
     }
 }

@@ -33,15 +33,15 @@ public record ControlRequest(
         return new ControlRequest(address, method, target, body, "", Map.of(), timeout, null);
     }
 
-    public ControlRequest by(String other) {
-        return new ControlRequest(address, method, target, body, other, headers, timeout, tls);
+    public ControlRequest by(String newUser) {
+        return new ControlRequest(address, method, target, body, newUser, headers, timeout, tls);
     }
 
-    public ControlRequest withHeaders(Map<String, String> others) {
-        return new ControlRequest(address, method, target, body, user, others, timeout, tls);
+    public ControlRequest withHeaders(Map<String, String> newHeaders) {
+        return new ControlRequest(address, method, target, body, user, newHeaders, timeout, tls);
     }
 
-    ControlRequest over(@Nullable SSLContext context) {
+    ControlRequest withTls(@Nullable SSLContext context) {
         return new ControlRequest(address, method, target, body, user, headers, timeout, context);
     }
 
@@ -54,17 +54,17 @@ public record ControlRequest(
     }
 
     /** Whether Java's HTTP clients and older nodes would refuse the host name, as they do one with an underscore. */
-    boolean needsLookUp() {
+    boolean needsDnsLookup() {
         return uri().getHost() == null;
     }
 
     /** The URI to connect to, with the address in place of a host name that would be refused. Blocks while it looks that up. */
     public URI reachableUri() throws UnknownHostException {
-        if (!needsLookUp()) {
+        if (!needsDnsLookup()) {
             return uri();
         }
         String host = address.replaceFirst(":[0-9]+$", "");
-        String found = InetAddress.getByName(host).getHostAddress();
-        return uri((found.contains(":") ? "[" + found + "]" : found) + address.substring(host.length()));
+        String ipAddress = InetAddress.getByName(host).getHostAddress();
+        return uri((ipAddress.contains(":") ? "[" + ipAddress + "]" : ipAddress) + address.substring(host.length()));
     }
 }

@@ -114,16 +114,16 @@ public final class ControlSignature {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(key);
             return mac.doFinal(text);
-        } catch (GeneralSecurityException every) {
-            throw new IllegalStateException("every Java platform has " + ALGORITHM, every);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
         }
     }
 
     private static byte[] sha256(byte[] bytes) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (GeneralSecurityException every) {
-            throw new IllegalStateException("every Java platform has SHA-256", every);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 

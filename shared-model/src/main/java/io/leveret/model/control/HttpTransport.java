@@ -21,11 +21,11 @@ import javax.net.ssl.SSLContext;
 /** Carries the requests of a {@link SignedClient} over pooled connections. Any thread. */
 public final class HttpTransport implements SignedClient.Transport, SignedClient.AsyncTransport {
     private final Duration connectTimeout;
-    private final HttpClient plain;
+    private final HttpClient plainClient;
     /** A {@link SignedClient} has one context. */
-    private final Map<SSLContext, HttpClient> secure = new ConcurrentHashMap<>();
+    private final Map<SSLContext, HttpClient> tlsClients = new ConcurrentHashMap<>();
     /** The DNS may be slow, and callers of {@link #sendAsync} must not wait. */
-    private final Executor lookUps = Executors.newCachedThreadPool(task -> {
+    private final Executor dnsExecutor = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "control-look-up");
         thread.setDaemon(true);
         return thread;
@@ -33,7 +33,7 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
 
     public HttpTransport(Duration connectTimeout) {
         this.connectTimeout = connectTimeout;
-        this.plain = builder().build();
+        this.plainClient = builder().build();
     }
 
     private HttpClient.Builder builder() {
@@ -43,8 +43,8 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
     private HttpClient client(ControlRequest request) {
         SSLContext tls = request.tls();
         return tls == null
-                ? plain
-                : secure.computeIfAbsent(
+                ? plainClient
+                : tlsClients.computeIfAbsent(
                         tls, context -> builder().sslContext(context).build());
     }
 
@@ -52,10 +52,13 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
     @Override
     public ControlResponse send(ControlRequest request) throws IOException {
         try {
-            return response(
+            return toControlResponse(
                     request,
-                    client(request).send(http(request, reachable(request)), HttpResponse.BodyHandlers.ofByteArray()));
-        } catch (InterruptedException stopping) {
+                    client(request)
+                            .send(
+                                    toHttpRequest(request, resolveUri(request)),
+                                    HttpResponse.BodyHandlers.ofByteArray()));
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for " + request.address());
         }
@@ -63,28 +66,28 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
 
     @Override
     public CompletableFuture<ControlResponse> sendAsync(ControlRequest request) {
-        return request.needsLookUp()
-                ? CompletableFuture.supplyAsync(() -> lookUp(request), lookUps)
+        return request.needsDnsLookup()
+                ? CompletableFuture.supplyAsync(() -> resolveUnchecked(request), dnsExecutor)
                         .thenCompose(uri -> sendAsync(request, uri))
                 : sendAsync(request, request.uri());
     }
 
     private CompletableFuture<ControlResponse> sendAsync(ControlRequest request, URI uri) {
         return client(request)
-                .sendAsync(http(request, uri), HttpResponse.BodyHandlers.ofByteArray())
-                .thenApply(http -> response(request, http));
+                .sendAsync(toHttpRequest(request, uri), HttpResponse.BodyHandlers.ofByteArray())
+                .thenApply(httpResponse -> toControlResponse(request, httpResponse));
     }
 
-    private static URI lookUp(ControlRequest request) {
+    private static URI resolveUnchecked(ControlRequest request) {
         try {
-            return reachable(request);
+            return resolveUri(request);
         } catch (ConnectException e) {
             throw new CompletionException(e);
         }
     }
 
     /** Fails as {@link HttpClient} does for a name without an address, so callers know that nothing was sent. */
-    private static URI reachable(ControlRequest request) throws ConnectException {
+    private static URI resolveUri(ControlRequest request) throws ConnectException {
         try {
             return request.reachableUri();
         } catch (UnknownHostException e) {
@@ -92,21 +95,21 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
         }
     }
 
-    private static HttpRequest http(ControlRequest request, URI uri) {
-        HttpRequest.Builder http = HttpRequest.newBuilder(uri)
+    private static HttpRequest toHttpRequest(ControlRequest request, URI uri) {
+        HttpRequest.Builder builder = HttpRequest.newBuilder(uri)
                 .timeout(request.timeout())
                 .method(request.method(), HttpRequest.BodyPublishers.ofByteArray(request.body()));
         // A user may type what no header can carry.
-        request.headers().forEach((name, value) -> http.header(name, value.replaceAll("[^ -~]", "?")));
-        return http.build();
+        request.headers().forEach((name, value) -> builder.header(name, value.replaceAll("[^ -~]", "?")));
+        return builder.build();
     }
 
-    private static ControlResponse response(ControlRequest request, HttpResponse<byte[]> http) {
-        HttpHeaders headers = http.headers();
+    private static ControlResponse toControlResponse(ControlRequest request, HttpResponse<byte[]> httpResponse) {
+        HttpHeaders headers = httpResponse.headers();
         return new ControlResponse(
                 request.uri(),
-                http.statusCode(),
+                httpResponse.statusCode(),
                 name -> headers.firstValue(name).orElse(null),
-                http.body());
+                httpResponse.body());
     }
 }

@@ -24,22 +24,22 @@ public enum QueueMeasure {
     }
 
     /** The value for one queue; 0 when it is not known. */
-    public double of(@Nullable QueueFigures figures, @Nullable MessageStats stats) {
+    public double of(@Nullable QueueFigures queueStats, @Nullable MessageStats stats) {
         return switch (this) {
-            case READY -> count(figures, QueueFigures::ready);
-            case UNACKED -> count(figures, QueueFigures::unacked);
-            case MESSAGES -> count(figures, QueueFigures::messages);
-            case BYTES -> count(figures, QueueFigures::bytes);
-            case MEMORY -> count(figures, QueueFigures::memory);
-            case CONSUMERS -> count(figures, QueueFigures::consumers);
+            case READY -> count(queueStats, QueueFigures::ready);
+            case UNACKED -> count(queueStats, QueueFigures::unacked);
+            case MESSAGES -> count(queueStats, QueueFigures::messages);
+            case BYTES -> count(queueStats, QueueFigures::bytes);
+            case MEMORY -> count(queueStats, QueueFigures::memory);
+            case CONSUMERS -> count(queueStats, QueueFigures::consumers);
             case PUBLISH_RATE -> rate(stats, MessageStats.Counter.PUBLISH);
             case DELIVER_RATE -> rate(stats, MessageStats.Counter.DELIVER_GET);
             case ACK_RATE -> rate(stats, MessageStats.Counter.ACK);
         };
     }
 
-    private static double count(@Nullable QueueFigures figures, Function<QueueFigures, @Nullable Number> figure) {
-        Number value = figures == null ? null : figure.apply(figures);
+    private static double count(@Nullable QueueFigures queueStats, Function<QueueFigures, @Nullable Number> getter) {
+        Number value = queueStats == null ? null : getter.apply(queueStats);
         return value == null ? 0 : value.doubleValue();
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SignedClient {
     private static final int NONCE_BYTES = 18;
-    private static final int UNSIGNED = 401;
+    private static final int HTTP_UNAUTHORIZED = 401;
 
     private final ControlSignature signature;
     private final LongSupplier epochMillis;
@@ -67,7 +67,7 @@ public final class SignedClient {
 
     public ControlResponse send(ControlRequest request, Transport transport) throws IOException {
         try {
-            return sendAsync(request, each -> sent(each, transport)).join();
+            return sendAsync(request, each -> sendBlocking(each, transport)).join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof IOException failure) {
                 throw failure;
@@ -76,7 +76,7 @@ public final class SignedClient {
         }
     }
 
-    private static CompletableFuture<ControlResponse> sent(ControlRequest request, Transport transport) {
+    private static CompletableFuture<ControlResponse> sendBlocking(ControlRequest request, Transport transport) {
         try {
             return CompletableFuture.completedFuture(transport.send(request));
         } catch (IOException e) {
@@ -85,44 +85,44 @@ public final class SignedClient {
     }
 
     public CompletableFuture<ControlResponse> sendAsync(ControlRequest request, AsyncTransport transport) {
-        Node known = nodes.get(request.address());
-        if (known == null) {
-            return greetAndSend(request, transport);
+        Node knownNode = nodes.get(request.address());
+        if (knownNode == null) {
+            return probeAndSend(request, transport);
         }
         // The node has another certificate now, or none. Nothing is sent before the handshake has succeeded.
-        return sendTo(known, request, transport)
+        return sendTo(knownNode, request, transport)
                 .exceptionallyCompose(failure -> failure.getCause() instanceof SSLHandshakeException
-                        ? greetAndSend(request, transport)
+                        ? probeAndSend(request, transport)
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private CompletableFuture<ControlResponse> greetAndSend(ControlRequest request, AsyncTransport transport) {
-        ControlRequest greeting =
+    private CompletableFuture<ControlResponse> probeAndSend(ControlRequest request, AsyncTransport transport) {
+        ControlRequest probe =
                 ControlRequest.of(request.address(), "GET", "/control/greeting", new byte[0], request.timeout());
-        return exchange(Node.UNKNOWN, greeting, transport)
-                .thenCompose(greeted -> greeted.response().status() == UNSIGNED
-                        ? CompletableFuture.completedFuture(greeted.response())
-                        : sendTo(learn(request.address(), greeted), request, transport));
+        return exchange(Node.UNKNOWN, probe, transport)
+                .thenCompose(probeExchange -> probeExchange.response().status() == HTTP_UNAUTHORIZED
+                        ? CompletableFuture.completedFuture(probeExchange.response())
+                        : sendTo(updateNode(request.address(), probeExchange), request, transport));
     }
 
     private CompletableFuture<ControlResponse> sendTo(Node node, ControlRequest request, AsyncTransport transport) {
         return exchange(node, request, transport)
-                .thenCompose(first -> first.response().status() == Receivers.MISDIRECTED
-                                && first.response().header(Receivers.HEADER) != null
-                        ? exchange(learn(request.address(), first), request, transport)
-                        : CompletableFuture.completedFuture(first))
+                .thenCompose(firstAttempt -> firstAttempt.response().status() == Receivers.MISDIRECTED
+                                && firstAttempt.response().header(Receivers.HEADER) != null
+                        ? exchange(updateNode(request.address(), firstAttempt), request, transport)
+                        : CompletableFuture.completedFuture(firstAttempt))
                 .thenApply(Exchange::response);
     }
 
-    private Node learn(String address, Exchange refused) {
-        String vouchers = refused.response().header(Receivers.TLS_HEADER);
+    private Node updateNode(String address, Exchange rejection) {
+        String vouchers = rejection.response().header(Receivers.TLS_HEADER);
         if (vouchers == null && isTlsRequired) {
             nodes.remove(address);
             throw new CompletionException(new PlainNodeException(address));
         }
         Node node = new Node(
-                Objects.requireNonNullElse(refused.response().header(Receivers.HEADER), ""),
-                refused.nonce(),
+                Objects.requireNonNullElse(rejection.response().header(Receivers.HEADER), ""),
+                rejection.nonce(),
                 vouchers == null ? List.of() : List.of(vouchers.split(",")));
         nodes.put(address, node);
         return node;
@@ -134,7 +134,7 @@ public final class SignedClient {
         String nonce =
                 node.name() + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
         return transport
-                .sendAsync(signed(request, nonce).over(node.vouchers().isEmpty() ? null : tls()))
+                .sendAsync(sign(request, nonce).withTls(node.vouchers().isEmpty() ? null : tls()))
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
                         // It may come back with other settings.
@@ -147,14 +147,14 @@ public final class SignedClient {
     /** Made on demand, because it would slow each start of the CLI down. */
     private synchronized SSLContext tls() {
         if (tls == null) {
-            tls = VouchedTrustManager.context(certificate -> nodes.values().stream()
-                    .anyMatch(each -> each.vouchers().contains(signature.vouch(each.nonce(), certificate))));
+            tls = VouchedTrustManager.createContext(certificate -> nodes.values().stream()
+                    .anyMatch(node -> node.vouchers().contains(signature.vouch(node.nonce(), certificate))));
         }
         return tls;
     }
 
-    private ControlRequest signed(ControlRequest request, String nonce) {
-        ControlSignature.Request signed = new ControlSignature.Request(
+    private ControlRequest sign(ControlRequest request, String nonce) {
+        ControlSignature.Request signedFields = new ControlSignature.Request(
                 request.method(),
                 request.target(),
                 PercentEncoding.encode(request.user()),
@@ -164,12 +164,12 @@ public final class SignedClient {
         Map<String, String> headers = new LinkedHashMap<>(request.headers());
         headers.put("Content-Type", "application/json");
         headers.put(ControlVersion.HEADER, String.valueOf(ControlVersion.CURRENT));
-        headers.put(ControlSignature.TIME_HEADER, signed.millis());
-        headers.put(ControlSignature.NONCE_HEADER, signed.nonce());
+        headers.put(ControlSignature.TIME_HEADER, signedFields.millis());
+        headers.put(ControlSignature.NONCE_HEADER, signedFields.nonce());
         headers.put(ControlSignature.BODY_HEADER, digest);
-        headers.put(ControlSignature.SIGNATURE_HEADER, signature.sign(signed, digest));
-        if (!signed.user().isEmpty()) {
-            headers.put(ControlSignature.USER_HEADER, signed.user());
+        headers.put(ControlSignature.SIGNATURE_HEADER, signature.sign(signedFields, digest));
+        if (!signedFields.user().isEmpty()) {
+            headers.put(ControlSignature.USER_HEADER, signedFields.user());
         }
         return request.withHeaders(headers);
     }

@@ -22,13 +22,13 @@ final class VouchedTrustManager extends X509ExtendedTrustManager {
     }
 
     /** @param isVouchedFor gets a certificate in DER */
-    static SSLContext context(Predicate<byte[]> isVouchedFor) {
+    static SSLContext createContext(Predicate<byte[]> isVouchedFor) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, new TrustManager[] {new VouchedTrustManager(isVouchedFor)}, null);
             return context;
-        } catch (GeneralSecurityException every) {
-            throw new IllegalStateException("every Java platform has TLS", every);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has TLS", e);
         }
     }
 

@@ -35,12 +35,12 @@ public record WhatIf(
     }
 
     /** The same, naming only queues of these vhosts. The counts stay, or the answer would be too hopeful. */
-    public WhatIf naming(Predicate<String> vhosts) {
+    public WhatIf naming(Predicate<String> vhostFilter) {
         return new WhatIf(
                 nodes,
                 hasMajority,
                 isSafe,
-                effects.stream().map(each -> each.naming(vhosts)).toList(),
+                effects.stream().map(each -> each.filterByVhost(vhostFilter)).toList(),
                 networkProblems);
     }
 
@@ -54,10 +54,10 @@ public record WhatIf(
         ENDS("end with the client, being exclusive or for replies"),
         NONE("go on as before");
 
-        private final String predicate;
+        private final String description;
 
-        Effect(String predicate) {
-            this.predicate = predicate;
+        Effect(String description) {
+            this.description = description;
         }
 
         public boolean isHarmful() {
@@ -84,17 +84,19 @@ public record WhatIf(
             String summary,
             List<AffectedQueue> queues) {
         public static Affected of(Effect effect, int count, List<AffectedQueue> queues) {
-            String summary = count + (count == 1 ? " queue would " : " queues would ") + effect.predicate;
+            String summary = count + (count == 1 ? " queue would " : " queues would ") + effect.description;
             return new Affected(effect.word(), effect.isHarmful(), count, summary, queues);
         }
 
-        private Affected naming(Predicate<String> vhosts) {
+        private Affected filterByVhost(Predicate<String> vhostFilter) {
             return new Affected(
                     effect,
                     isHarmful,
                     count,
                     summary,
-                    queues.stream().filter(each -> vhosts.test(each.vhost())).toList());
+                    queues.stream()
+                            .filter(queue -> vhostFilter.test(queue.vhost()))
+                            .toList());
         }
     }
 

@@ -13,20 +13,22 @@ public enum ApplyTo {
     /** There are no streams, so such a policy is kept and applies to nothing. */
     STREAMS("streams");
 
-    private final String word;
+    private final String keyword;
 
-    ApplyTo(String word) {
-        this.word = word;
+    ApplyTo(String keyword) {
+        this.keyword = keyword;
     }
 
     /** As written in JSON and on the command line. */
     public String word() {
-        return word;
+        return keyword;
     }
 
     /** The constant for a word, or nothing. Upper and lower case are different. */
-    public static Optional<ApplyTo> of(String word) {
-        return Arrays.stream(values()).filter(kind -> kind.word.equals(word)).findFirst();
+    public static Optional<ApplyTo> of(String keyword) {
+        return Arrays.stream(values())
+                .filter(kind -> kind.keyword.equals(keyword))
+                .findFirst();
     }
 
     public boolean coversClassicQueues() {

@@ -20,36 +20,36 @@ import org.jspecify.annotations.Nullable;
  * not matching.
  */
 public final class BoundedPattern {
-    private static final int CHARACTERS_MAX = 4096;
+    private static final int MAX_EXPRESSION_LENGTH = 4096;
     /** Characters that {@code java.util.regex} may read for a name. */
-    private static final int READS_MAX = 20_000;
+    private static final int MAX_READS = 20_000;
     /** Steps that it may take for a name. It has no hook to count them, so this bounds the characters, too. */
-    private static final int STEPS_MAX = 2_000_000;
+    private static final int MAX_STEPS = 2_000_000;
 
     /** The usual stack of 1 MiB holds more than this of the engine's calls, even before they are compiled. */
-    private static final int FRAMES_MAX = 7_000;
+    private static final int MAX_FRAMES = 7_000;
 
     private static final Optional<Boolean> FOUND = Optional.of(true);
-    private static final Optional<Boolean> ABSENT = Optional.of(false);
+    private static final Optional<Boolean> NOT_FOUND = Optional.of(false);
 
     private final String expression;
     private final Pattern pattern;
-    private final int readsMax;
+    private final int maxReads;
 
     /** Null before its first use, which few expressions ever have. */
-    private volatile @Nullable LinearPattern linear;
+    private volatile @Nullable LinearPattern fallback;
 
     private BoundedPattern(String expression, PatternAnalyzer structure) {
         this.expression = expression;
-        this.pattern = Pattern.compile(structure.forJava(), Pattern.UNIX_LINES);
-        this.readsMax = Math.min(READS_MAX, STEPS_MAX / structure.idleSteps());
+        this.pattern = Pattern.compile(structure.toJavaSyntax(), Pattern.UNIX_LINES);
+        this.maxReads = Math.min(MAX_READS, MAX_STEPS / structure.idleSteps());
     }
 
     /** @throws IllegalArgumentException when the expression is not valid, or could take too long */
     @SuppressWarnings("IllegalCatch") // the parser of the JDK fails with other exceptions, too
     public static BoundedPattern compile(String expression) {
-        if (expression.length() > CHARACTERS_MAX) {
-            throw new PatternRejectedException("longer than " + CHARACTERS_MAX + " characters");
+        if (expression.length() > MAX_EXPRESSION_LENGTH) {
+            throw new PatternRejectedException("longer than " + MAX_EXPRESSION_LENGTH + " characters");
         }
         try {
             return new BoundedPattern(expression, new PatternAnalyzer(expression));
@@ -69,35 +69,35 @@ public final class BoundedPattern {
     @SuppressWarnings("IllegalCatch") // the engine throws for some expressions that it has compiled
     public Optional<Boolean> search(String text) {
         try {
-            return pattern.matcher(new ReadLimitedCharSequence(text, readsMax)).find() ? FOUND : ABSENT;
+            return pattern.matcher(new ReadLimitedCharSequence(text, maxReads)).find() ? FOUND : NOT_FOUND;
         } catch (RuntimeException | StackOverflowError e) {
-            return linear().isIn(text);
+            return fallback().search(text);
         }
     }
 
     /** Whether {@link #search} may be empty for some text. */
     public boolean mayBeUndecided() {
-        return linear().isIn("").isEmpty();
+        return fallback().search("").isEmpty();
     }
 
-    private LinearPattern linear() {
-        LinearPattern known = linear;
-        if (known == null) {
-            known = new LinearPattern(expression);
-            linear = known;
+    private LinearPattern fallback() {
+        LinearPattern result = fallback;
+        if (result == null) {
+            result = new LinearPattern(expression);
+            fallback = result;
         }
-        return known;
+        return result;
     }
 
     /** The error in an expression, or nothing. */
-    static Optional<PatternError> fault(String expression) {
+    static Optional<PatternError> validate(String expression) {
         try {
             compile(expression);
             return Optional.empty();
         } catch (PatternRejectedException e) {
             return Optional.of(new PatternError(String.valueOf(e.getMessage()), 0));
         } catch (PatternSyntaxException e) {
-            return Optional.of(faultOf(expression, e));
+            return Optional.of(toPatternError(expression, e));
         }
     }
 
@@ -105,32 +105,32 @@ public final class BoundedPattern {
      * The error in a valid expression whose search in a name might overflow the stack. Whether it does differs between
      * nodes, and so would the result.
      */
-    static Optional<PatternError> depthFault(String expression) {
-        return new PatternAnalyzer(expression).frames(ShortString.BYTES_MAX) > FRAMES_MAX
+    static Optional<PatternError> validateDepth(String expression) {
+        return new PatternAnalyzer(expression).frames(ShortString.BYTES_MAX) > MAX_FRAMES
                 ? Optional.of(new PatternError("a repeated group is too complex", 0))
                 : Optional.empty();
     }
 
-    private static PatternError faultOf(String expression, PatternSyntaxException e) {
-        String java = e.getDescription();
-        if (java.startsWith("Unclosed group")) {
+    private static PatternError toPatternError(String expression, PatternSyntaxException e) {
+        String description = e.getDescription();
+        if (description.startsWith("Unclosed group")) {
             return new PatternError("missing )", expression.length());
         }
-        if (java.startsWith("Unclosed character class") || java.startsWith("Illegal character range")) {
+        if (description.startsWith("Unclosed character class") || description.startsWith("Illegal character range")) {
             return new PatternError("missing terminating ] for character class", expression.length());
         }
-        if (java.startsWith("Dangling meta character")) {
+        if (description.startsWith("Dangling meta character")) {
             return new PatternError("nothing to repeat", Math.max(e.getIndex(), 0));
         }
-        if (java.startsWith("Unmatched closing ')'")) {
+        if (description.startsWith("Unmatched closing ')'")) {
             return new PatternError("unmatched parentheses", Math.max(e.getIndex() + 1, 0));
         }
         if (expression.endsWith("\\")) {
             return new PatternError("\\ at end of pattern", expression.length());
         }
-        return new PatternError(java.toLowerCase(Locale.ROOT), Math.max(e.getIndex(), 0));
+        return new PatternError(description.toLowerCase(Locale.ROOT), Math.max(e.getIndex(), 0));
     }
 
     /** An error, and the index where the parser found it. */
-    record PatternError(String what, int index) {}
+    record PatternError(String message, int index) {}
 }

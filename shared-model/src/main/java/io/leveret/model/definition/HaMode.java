@@ -12,19 +12,21 @@ public enum HaMode {
     /** The nodes that ha-params lists. */
     NODES("nodes");
 
-    private final String word;
+    private final String keyword;
 
-    HaMode(String word) {
-        this.word = word;
+    HaMode(String keyword) {
+        this.keyword = keyword;
     }
 
     /** As written in a policy. */
     public String word() {
-        return word;
+        return keyword;
     }
 
     /** The constant for a word, or nothing. Upper and lower case are different. */
-    public static Optional<HaMode> of(String word) {
-        return Arrays.stream(values()).filter(mode -> mode.word.equals(word)).findFirst();
+    public static Optional<HaMode> of(String keyword) {
+        return Arrays.stream(values())
+                .filter(mode -> mode.keyword.equals(keyword))
+                .findFirst();
     }
 }

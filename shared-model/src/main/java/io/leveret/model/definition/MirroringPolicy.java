@@ -28,18 +28,18 @@ public record MirroringPolicy(
         boolean isPromotedOnFailure,
         int minInSync,
         boolean isLostReplaced) {
-    private static final int QUORUM_COPIES = 3;
+    private static final int DEFAULT_QUORUM_REPLICAS = 3;
 
     /** What the merged keys of the policies ask for; null without a known {@code ha-mode}. */
     public static @Nullable MirroringPolicy of(Map<String, Object> keys) {
-        HaMode mode = keys.get(PolicyKeys.HA_MODE) instanceof String word
-                ? HaMode.of(word).orElse(null)
+        HaMode mode = keys.get(PolicyKeys.HA_MODE) instanceof String modeName
+                ? HaMode.of(modeName).orElse(null)
                 : null;
         if (mode == null) {
             return null;
         }
         Object params = keys.get(PolicyKeys.HA_PARAMS);
-        int count = mode == HaMode.EXACTLY ? integer(params, 0) : 0;
+        int count = mode == HaMode.EXACTLY ? toInt(params, 0) : 0;
         List<NodeName> nodes = mode == HaMode.NODES && params instanceof List<?> list
                 ? list.stream()
                         .filter(String.class::isInstance)
@@ -59,17 +59,17 @@ public record MirroringPolicy(
                 count,
                 nodes,
                 "automatic".equals(keys.get(PolicyKeys.HA_SYNC_MODE)),
-                integer(keys.get(PolicyKeys.HA_SYNC_BATCH_SIZE), 0),
+                toInt(keys.get(PolicyKeys.HA_SYNC_BATCH_SIZE), 0),
                 "always".equals(keys.get(PolicyKeys.HA_PROMOTE_ON_SHUTDOWN)),
                 !"when-synced".equals(keys.get(PolicyKeys.HA_PROMOTE_ON_FAILURE)),
-                integer(keys.get(PolicyKeys.HA_MIN_IN_SYNC), 1),
+                toInt(keys.get(PolicyKeys.HA_MIN_IN_SYNC), 1),
                 !Boolean.FALSE.equals(keys.get(PolicyKeys.HA_REPLACE_LOST)));
     }
 
-    private static int integer(@Nullable Object value, int otherwise) {
+    private static int toInt(@Nullable Object value, int defaultValue) {
         return value instanceof Number number
                 ? (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, number.longValue()))
-                : otherwise;
+                : defaultValue;
     }
 
     /**
@@ -77,10 +77,11 @@ public record MirroringPolicy(
      * x-quorum-initial-group-size}. A publish needs more than half of them.
      */
     public static MirroringPolicy ofQuorumQueue(Map<String, Object> arguments) {
-        int copies = arguments.get("x-quorum-initial-group-size") instanceof Number size
+        int replicaCount = arguments.get("x-quorum-initial-group-size") instanceof Number size
                 ? (int) Math.max(1, Math.min(Short.MAX_VALUE, size.longValue()))
-                : QUORUM_COPIES;
-        return new MirroringPolicy(HaMode.EXACTLY, copies, List.of(), true, 0, false, false, Majority.of(copies), true);
+                : DEFAULT_QUORUM_REPLICAS;
+        return new MirroringPolicy(
+                HaMode.EXACTLY, replicaCount, List.of(), true, 0, false, false, Majority.of(replicaCount), true);
     }
 
     /** Whether it asks for more than one replica, whatever nodes the cluster has. */
@@ -89,9 +90,9 @@ public record MirroringPolicy(
     }
 
     /** How many replicas must be in sync for a publish to be accepted, in a cluster of so many data nodes. */
-    public int neededInSync(boolean isQuorum, int members) {
+    public int neededInSync(boolean isQuorum, int dataNodeCount) {
         // A smaller cluster has fewer copies of a quorum queue, and needs more than half of those.
-        return isQuorum ? Math.min(minInSync, Majority.of(members)) : minInSync;
+        return isQuorum ? Math.min(minInSync, Majority.of(dataNodeCount)) : minInSync;
     }
 
     /** How many replicas stay in sync however far they lag, if a publish needs so many. */

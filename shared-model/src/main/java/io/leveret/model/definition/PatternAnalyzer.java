@@ -17,23 +17,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class PatternAnalyzer {
     /** Names have at most 255 bytes, and so no use for more. */
-    private static final int SIZE_MAX = 5_000;
+    private static final int MAX_SIZE = 5_000;
 
     /** Enough for a choice between hundreds of names. */
-    private static final int IDLE_STEPS_MAX = 1_500;
+    private static final int MAX_IDLE_STEPS = 1_500;
 
     /** Engines call themselves for each level. */
-    private static final int DEPTH_MAX = 25;
+    private static final int MAX_DEPTH = 25;
 
     /** A call for the start of a group, one for its end, and two for a choice in it. */
     private static final int GROUP_FRAMES = 4;
 
     private static final int UNBOUNDED = -1;
-    private static final int DIGITS_MAX = 8;
+    private static final int MAX_DIGITS = 8;
 
-    private static final Pattern COUNT = Pattern.compile("\\{(\\d+)(?:(,)(\\d*))?}");
+    private static final Pattern COUNTED_QUANTIFIER = Pattern.compile("\\{(\\d+)(?:(,)(\\d*))?}");
     /** What follows the parenthesis of a group. The option x is missing: it would change how the rest is to be read. */
-    private static final Pattern GROUP_KIND =
+    private static final Pattern GROUP_PREFIX =
             Pattern.compile("\\?(?:[:>=!]|<[=!]|P?<\\w+>|[imsuU]*(?:-[imsuU]+)?[:)])");
 
     private static final Pattern LONG_ESCAPE = Pattern.compile("\\\\(?:[xpPN]\\{[^}]*}|k<[^>]*>|c.)", Pattern.DOTALL);
@@ -43,24 +43,24 @@ final class PatternAnalyzer {
             Map.of("xdigit", "\\p{XDigit}", "space", "\\s", "word", "\\w", "ascii", "\\p{ASCII}");
 
     private final String text;
-    private final StringBuilder java = new StringBuilder();
-    private final Cost whole;
-    private int at;
+    private final StringBuilder javaSyntax = new StringBuilder();
+    private final Cost totalCost;
+    private int position;
     private int depth;
     private boolean isInLookBehind;
 
     /** The most frames that one round of a repeated group leaves on the stack. */
-    private long roundFrames;
+    private long iterationFrames;
 
     /** @throws PatternRejectedException when the expression is too large, or nested too deeply */
     PatternAnalyzer(String expression) {
         text = expression;
-        Cost read = alternatives();
-        while (at < text.length()) { // there is a parenthesis too many, which the engines report
+        Cost cost = parseAlternation();
+        while (position < text.length()) { // there is a parenthesis too many, which the engines report
             copy(1);
-            read = read.then(alternatives());
+            cost = cost.followedBy(parseAlternation());
         }
-        whole = read;
+        totalCost = cost;
     }
 
     /** No engine should compile the expression. */
@@ -72,254 +72,260 @@ final class PatternAnalyzer {
 
     /** At least 1. */
     int idleSteps() {
-        return (int) Math.max(1, whole.idleSteps);
+        return (int) Math.max(1, totalCost.idleSteps);
     }
 
     /** About how deep the calls of {@code java.util.regex} can nest for a text of this length. */
-    long frames(int length) {
-        return whole.frames + length * (roundFrames + 1);
+    long frames(int inputLength) {
+        return totalCost.frames + inputLength * (iterationFrames + 1);
     }
 
     /** The expression with character classes as {@code java.util.regex} writes them. */
-    String forJava() {
-        return java.toString();
+    String toJavaSyntax() {
+        return javaSyntax.toString();
     }
 
     /**
      * A part of the expression.
      *
-     * @param ways in how many ways a match can go through this part, or through its rest, without reading a character
+     * @param emptyPaths in how many ways a match can go through this part, or through its rest, without reading a character
      * @param frames the calls that one pass leaves on the stack, without those that read a character
      */
-    private record Cost(long size, boolean canBeEmpty, long ways, long idleSteps, long frames) {
-        static final Cost NOTHING = new Cost(0, true, 1, 0, 0);
+    private record Cost(long size, boolean canBeEmpty, long emptyPaths, long idleSteps, long frames) {
+        static final Cost EMPTY = new Cost(0, true, 1, 0, 0);
         static final Cost CHARACTER = new Cost(1, false, 1, 1, 0);
-        static final Cost POSITION = new Cost(1, true, 1, 1, 1);
+        static final Cost ANCHOR = new Cost(1, true, 1, 1, 1);
 
         Cost {
-            if (size > SIZE_MAX || ways > IDLE_STEPS_MAX || idleSteps > IDLE_STEPS_MAX) {
+            if (size > MAX_SIZE || emptyPaths > MAX_IDLE_STEPS || idleSteps > MAX_IDLE_STEPS) {
                 throw new PatternRejectedException("regular expression is too large");
             }
         }
 
-        Cost then(Cost next) {
+        Cost followedBy(Cost next) {
             // Between two parts that read, only the end of the one and the start of the other are idle.
             long steps = canBeEmpty || next.canBeEmpty
-                    ? idleSteps + ways * next.idleSteps
+                    ? idleSteps + emptyPaths * next.idleSteps
                     : Math.max(idleSteps, next.idleSteps);
             return new Cost(
-                    size + next.size, canBeEmpty && next.canBeEmpty, ways * next.ways, steps, frames + next.frames);
+                    size + next.size,
+                    canBeEmpty && next.canBeEmpty,
+                    emptyPaths * next.emptyPaths,
+                    steps,
+                    frames + next.frames);
         }
 
         Cost or(Cost other) {
             return new Cost(
                     size + other.size + 1,
                     canBeEmpty || other.canBeEmpty,
-                    canBeEmpty && other.canBeEmpty ? ways + other.ways : Math.max(ways, other.ways),
+                    canBeEmpty && other.canBeEmpty
+                            ? emptyPaths + other.emptyPaths
+                            : Math.max(emptyPaths, other.emptyPaths),
                     idleSteps + other.idleSteps + 1,
                     Math.max(frames, other.frames));
         }
 
-        Cost repeated(int least, int most) {
+        Cost repeated(int min, int max) {
             // A group without content counts, too: repeating it takes time.
-            long all = Math.max(1, size) * Math.max(1, Math.max(least, most));
+            long expandedSize = Math.max(1, size) * Math.max(1, Math.max(min, max));
             // A round that cannot be empty reads. Of others, the engine tries two if there may be any number.
-            int rounds = !canBeEmpty ? 1 : most == UNBOUNDED ? Math.max(2, least) : most;
-            long through = 0;
-            long waysOfRound = 1;
-            for (int round = 0; round < rounds && through <= IDLE_STEPS_MAX; round++) {
-                waysOfRound *= ways;
-                through += waysOfRound;
+            int iterations = !canBeEmpty ? 1 : max == UNBOUNDED ? Math.max(2, min) : max;
+            long totalPaths = 0;
+            long iterationPaths = 1;
+            for (int iteration = 0; iteration < iterations && totalPaths <= MAX_IDLE_STEPS; iteration++) {
+                iterationPaths *= emptyPaths;
+                totalPaths += iterationPaths;
             }
             return new Cost(
-                    all,
-                    canBeEmpty || least == 0,
-                    canBeEmpty ? through + 1 : ways,
-                    (through + 1) * (idleSteps + 1),
-                    (frames + 2) * rounds);
+                    expandedSize,
+                    canBeEmpty || min == 0,
+                    canBeEmpty ? totalPaths + 1 : emptyPaths,
+                    (totalPaths + 1) * (idleSteps + 1),
+                    (frames + 2) * iterations);
         }
     }
 
-    private Cost alternatives() {
-        if (++depth > DEPTH_MAX) {
+    private Cost parseAlternation() {
+        if (++depth > MAX_DEPTH) {
             throw new PatternRejectedException("regular expression is nested too deeply");
         }
-        Cost read = sequence();
+        Cost cost = parseSequence();
         while (isAt('|')) {
             copy(1);
-            read = read.or(sequence());
+            cost = cost.or(parseSequence());
         }
         depth--;
-        return read;
+        return cost;
     }
 
-    private Cost sequence() {
-        Cost read = Cost.NOTHING;
-        while (at < text.length() && !isAt('|') && !isAt(')')) {
-            read = read.then(repetition(element()));
+    private Cost parseSequence() {
+        Cost cost = Cost.EMPTY;
+        while (position < text.length() && !isAt('|') && !isAt(')')) {
+            cost = cost.followedBy(parseQuantifiers(parseElement()));
         }
-        return read;
+        return cost;
     }
 
-    private Cost element() {
-        switch (text.charAt(at)) {
+    private Cost parseElement() {
+        switch (text.charAt(position)) {
             case '(':
-                return group();
+                return parseGroup();
             case '[':
-                characterClass();
+                parseCharacterClass();
                 return Cost.CHARACTER;
             case '\\':
-                return escape();
+                return parseEscape();
             case '^', '$':
                 copy(1);
-                return Cost.POSITION;
+                return Cost.ANCHOR;
             case '{': // not a repetition
-                java.append('\\');
+                javaSyntax.append('\\');
                 copy(1);
                 return Cost.CHARACTER;
             default:
-                copy(Character.charCount(text.codePointAt(at)));
+                copy(Character.charCount(text.codePointAt(position)));
                 return Cost.CHARACTER;
         }
     }
 
-    private Cost repetition(Cost element) {
-        Cost read = element;
-        Cost repeated = repeated(read);
+    private Cost parseQuantifiers(Cost element) {
+        Cost cost = element;
+        Cost repeated = parseQuantifier(cost);
         while (repeated != null) {
             if (isAt('?') || isAt('+')) { // as few as possible, or as many without trying fewer
                 copy(1);
             }
-            read = repeated;
-            repeated = repeated(read);
+            cost = repeated;
+            repeated = parseQuantifier(cost);
         }
-        return read;
+        return cost;
     }
 
     /** Reads one repetition. Null when there is none here. */
-    private @Nullable Cost repeated(Cost element) {
+    private @Nullable Cost parseQuantifier(Cost element) {
         if (isAt('*') || isAt('+') || isAt('?')) {
-            char sign = text.charAt(at);
+            char quantifier = text.charAt(position);
             copy(1);
-            return repeat(element, sign == '+' ? 1 : 0, sign == '?' ? 1 : UNBOUNDED);
+            return repeat(element, quantifier == '+' ? 1 : 0, quantifier == '?' ? 1 : UNBOUNDED);
         }
-        Matcher count = COUNT.matcher(text).region(at, text.length());
+        Matcher count = COUNTED_QUANTIFIER.matcher(text).region(position, text.length());
         if (!count.lookingAt()) {
             return null;
         }
-        copy(count.end() - at);
-        int least = number(count.group(1));
+        copy(count.end() - position);
+        int min = parseCount(count.group(1));
         if (count.group(2) == null) {
-            return repeat(element, least, least);
+            return repeat(element, min, min);
         }
-        return repeat(element, least, count.group(3).isEmpty() ? UNBOUNDED : number(count.group(3)));
+        return repeat(element, min, count.group(3).isEmpty() ? UNBOUNDED : parseCount(count.group(3)));
     }
 
-    private Cost repeat(Cost element, int least, int most) {
-        if (most == UNBOUNDED || most > 1) {
-            roundFrames = Math.max(roundFrames, element.frames);
+    private Cost repeat(Cost element, int min, int max) {
+        if (max == UNBOUNDED || max > 1) {
+            iterationFrames = Math.max(iterationFrames, element.frames);
         }
-        return element.repeated(least, most);
+        return element.repeated(min, max);
     }
 
-    private static int number(String digits) {
-        return digits.length() > DIGITS_MAX ? SIZE_MAX + 1 : Integer.parseInt(digits);
+    private static int parseCount(String digits) {
+        return digits.length() > MAX_DIGITS ? MAX_SIZE + 1 : Integer.parseInt(digits);
     }
 
-    private Cost group() {
+    private Cost parseGroup() {
         boolean wasInLookBehind = isInLookBehind;
         boolean isLookAround = false;
         copy(1);
         if (isAt('?')) {
-            Matcher kind = GROUP_KIND.matcher(text).region(at, text.length());
-            if (!kind.lookingAt()) {
+            Matcher matcher = GROUP_PREFIX.matcher(text).region(position, text.length());
+            if (!matcher.lookingAt()) {
                 throw new PatternRejectedException("unrecognized character after (?");
             }
-            String sign = kind.group();
-            if (sign.startsWith("?P")) { // java.util.regex writes a named group without the P
-                java.append('?');
-                at += 2;
-                copy(sign.length() - 2);
+            String prefix = matcher.group();
+            if (prefix.startsWith("?P")) { // java.util.regex writes a named group without the P
+                javaSyntax.append('?');
+                position += 2;
+                copy(prefix.length() - 2);
             } else {
-                copy(sign.length());
+                copy(prefix.length());
             }
-            if (sign.endsWith(")")) {
-                return Cost.NOTHING; // options for the rest of the group
+            if (prefix.endsWith(")")) {
+                return Cost.EMPTY; // options for the rest of the group
             }
-            isLookAround = sign.endsWith("=") || sign.endsWith("!");
+            isLookAround = prefix.endsWith("=") || prefix.endsWith("!");
             if (isLookAround && isInLookBehind) {
                 throw new PatternRejectedException("look-around inside of look-behind is not supported");
             }
-            isInLookBehind |= isLookAround && sign.startsWith("?<");
+            isInLookBehind |= isLookAround && prefix.startsWith("?<");
         }
-        Cost inside = alternatives();
+        Cost inner = parseAlternation();
         isInLookBehind = wasInLookBehind;
         if (isAt(')')) {
             copy(1);
         }
         return new Cost(
-                inside.size + 1,
-                isLookAround || inside.canBeEmpty,
-                inside.ways,
-                inside.idleSteps + 1,
-                inside.frames + GROUP_FRAMES);
+                inner.size + 1,
+                isLookAround || inner.canBeEmpty,
+                inner.emptyPaths,
+                inner.idleSteps + 1,
+                inner.frames + GROUP_FRAMES);
     }
 
-    private Cost escape() {
-        char letter = at + 1 < text.length() ? text.charAt(at + 1) : ' ';
-        if (letter == 'Q') {
-            int end = text.indexOf("\\E", at);
-            int length = (end < 0 ? text.length() : end) - at;
+    private Cost parseEscape() {
+        char character = position + 1 < text.length() ? text.charAt(position + 1) : ' ';
+        if (character == 'Q') {
+            int end = text.indexOf("\\E", position);
+            int length = (end < 0 ? text.length() : end) - position;
             copy(end < 0 ? length : length + 2);
             return new Cost(length, length == 2, 1, 1, 0);
         }
-        Matcher longer = LONG_ESCAPE.matcher(text).region(at, text.length());
-        copy(longer.lookingAt() ? longer.end() - at : Math.min(2, text.length() - at));
-        if ("bBAzZG".indexOf(letter) >= 0) {
-            return Cost.POSITION;
+        Matcher longEscape = LONG_ESCAPE.matcher(text).region(position, text.length());
+        copy(longEscape.lookingAt() ? longEscape.end() - position : Math.min(2, text.length() - position));
+        if ("bBAzZG".indexOf(character) >= 0) {
+            return Cost.ANCHOR;
         }
-        boolean isReference = letter == 'k' || (letter >= '1' && letter <= '9');
-        return isReference ? Cost.POSITION : Cost.CHARACTER;
+        boolean isReference = character == 'k' || (character >= '1' && character <= '9');
+        return isReference ? Cost.ANCHOR : Cost.CHARACTER;
     }
 
     /** Reads a class such as {@code [^a-z[:digit:]]}. */
-    private void characterClass() {
+    private void parseCharacterClass() {
         copy(isAt("[^") ? 2 : 1);
         if (isAt(']')) {
-            java.append('\\');
+            javaSyntax.append('\\');
             copy(1);
         }
-        while (at < text.length() && !isAt(']')) {
-            Matcher named = NAMED_CLASS.matcher(text).region(at, text.length());
-            if (named.lookingAt()) {
-                String name = named.group(1);
-                String usual = "\\p{" + Character.toUpperCase(name.charAt(0)) + name.substring(1) + "}";
-                java.append(JAVA_CLASSES.getOrDefault(name, usual));
-                at = named.end();
+        while (position < text.length() && !isAt(']')) {
+            Matcher namedClass = NAMED_CLASS.matcher(text).region(position, text.length());
+            if (namedClass.lookingAt()) {
+                String name = namedClass.group(1);
+                String defaultName = "\\p{" + Character.toUpperCase(name.charAt(0)) + name.substring(1) + "}";
+                javaSyntax.append(JAVA_CLASSES.getOrDefault(name, defaultName));
+                position = namedClass.end();
             } else if (isAt("\\Q") || isAt("\\E")) {
                 throw new PatternRejectedException("\\Q and \\E are not supported in a character class");
             } else if (isAt('\\')) {
-                copy(Math.min(2, text.length() - at));
+                copy(Math.min(2, text.length() - position));
             } else { // [ and & have a meaning of their own in java.util.regex
-                java.append(isAt('[') || isAt('&') ? "\\" : "");
+                javaSyntax.append(isAt('[') || isAt('&') ? "\\" : "");
                 copy(1);
             }
         }
-        if (at < text.length()) {
+        if (position < text.length()) {
             copy(1);
         }
     }
 
-    private boolean isAt(char letter) {
-        return at < text.length() && text.charAt(at) == letter;
+    private boolean isAt(char character) {
+        return position < text.length() && text.charAt(position) == character;
     }
 
-    private boolean isAt(String letters) {
-        return text.startsWith(letters, at);
+    private boolean isAt(String prefix) {
+        return text.startsWith(prefix, position);
     }
 
     private void copy(int length) {
-        java.append(text, at, at + length);
-        at += length;
+        javaSyntax.append(text, position, position + length);
+        position += length;
     }
 }

@@ -44,10 +44,10 @@ public final class PolicyPrecedence {
     /** Merges the definitions of a policy and an operator policy. The result is sorted by key. */
     public static Map<String, Object> merge(Map<String, Object> policy, Map<String, Object> operatorPolicy) {
         Map<String, Object> merged = new TreeMap<>(policy);
-        operatorPolicy.forEach((key, operator) -> {
-            Object user = merged.get(key);
-            if (user == null || !isUserKept(key, user, operator)) {
-                merged.put(key, operator);
+        operatorPolicy.forEach((key, operatorValue) -> {
+            Object policyValue = merged.get(key);
+            if (policyValue == null || !policyValueWins(key, policyValue, operatorValue)) {
+                merged.put(key, operatorValue);
             }
         });
         if (!operatorPolicy.isEmpty() && "all".equals(merged.get(PolicyKeys.HA_MODE))) {
@@ -56,11 +56,14 @@ public final class PolicyPrecedence {
         return Collections.unmodifiableMap(merged);
     }
 
-    private static boolean isUserKept(String key, Object user, Object operator) {
+    private static boolean policyValueWins(String key, Object policyValue, Object operatorValue) {
         return switch (ofOperatorPolicy(key)) {
-            case LOWER -> user instanceof Number a && operator instanceof Number b && a.longValue() <= b.longValue();
+            case LOWER ->
+                policyValue instanceof Number a && operatorValue instanceof Number b && a.longValue() <= b.longValue();
             case MORE_REPLICAS ->
-                key.equals(PolicyKeys.HA_MODE) ? rank(user) >= rank(operator) : hasLargerParams(user, operator);
+                key.equals(PolicyKeys.HA_MODE)
+                        ? rank(policyValue) >= rank(operatorValue)
+                        : hasLargerParams(policyValue, operatorValue);
             case OPERATOR_POLICY, ARGUMENT -> false;
         };
     }
@@ -75,11 +78,11 @@ public final class PolicyPrecedence {
     }
 
     /** A number of replicas wins over a list of nodes. */
-    private static boolean hasLargerParams(Object user, Object operator) {
-        if (user instanceof Number a) {
-            return !(operator instanceof Number b && b.longValue() > a.longValue());
+    private static boolean hasLargerParams(Object policyValue, Object operatorValue) {
+        if (policyValue instanceof Number a) {
+            return !(operatorValue instanceof Number b && b.longValue() > a.longValue());
         }
-        return user instanceof List<?> a && operator instanceof List<?> b && a.size() > b.size();
+        return policyValue instanceof List<?> a && operatorValue instanceof List<?> b && a.size() > b.size();
     }
 
     /** The value of a key for a queue; null if neither its arguments nor its merged policies have one. */
@@ -90,10 +93,10 @@ public final class PolicyPrecedence {
     /** Whether {@link #value} comes from the queue argument. One of the wrong type does not override a policy. */
     public static boolean isArgumentUsed(String key, Map<String, Object> arguments, Map<String, Object> policy) {
         Object argument = arguments.get(ARGUMENT_PREFIX + key);
-        Object byPolicy = policy.get(key);
-        if (byPolicy instanceof Number limit && ofArgument(key) == Rule.LOWER) {
-            return argument instanceof Number own && own.longValue() <= limit.longValue();
+        Object policyValue = policy.get(key);
+        if (policyValue instanceof Number limit && ofArgument(key) == Rule.LOWER) {
+            return argument instanceof Number argumentValue && argumentValue.longValue() <= limit.longValue();
         }
-        return byPolicy instanceof String ? argument instanceof String : argument != null;
+        return policyValue instanceof String ? argument instanceof String : argument != null;
     }
 }

@@ -5,10 +5,10 @@ final class ReadLimitedCharSequence implements CharSequence {
     private final String text;
     private int readsLeft;
 
-    /** @param readsMax how often {@link #charAt} may be called */
-    ReadLimitedCharSequence(String text, int readsMax) {
+    /** @param maxReads how often {@link #charAt} may be called */
+    ReadLimitedCharSequence(String text, int maxReads) {
         this.text = text;
-        this.readsLeft = readsMax;
+        this.readsLeft = maxReads;
     }
 
     @Override

@@ -40,27 +40,27 @@ public final class LenientJson {
     public static final int DEPTH_MAX = 68;
 
     /** In characters. The time to read a number grows with the square of its length. */
-    private static final int NUMBER_LENGTH_MAX = 1000;
+    private static final int MAX_NUMBER_LENGTH = 1000;
 
     /** How many characters of an unexpected word an error message quotes. */
-    private static final int QUOTED_LENGTH_MAX = 40;
+    private static final int MAX_QUOTED_LENGTH = 40;
 
     private static final char BYTE_ORDER_MARK = '\uFEFF';
     private static final char REPLACEMENT = '\uFFFD';
     private static final int END = -1;
 
     private final String text;
-    private final Map<String, String> names = new HashMap<>();
-    private final int valuesMax;
-    private final @Nullable UnaryOperator<Object> packing;
-    private int values;
-    private int at;
+    private final Map<String, String> internedKeys = new HashMap<>();
+    private final int maxValues;
+    private final @Nullable UnaryOperator<Object> compactor;
+    private int valueCount;
+    private int position;
 
-    private LenientJson(String text, int valuesMax, @Nullable UnaryOperator<Object> packing) {
-        this.valuesMax = valuesMax;
-        this.packing = packing;
+    private LenientJson(String text, int maxValues, @Nullable UnaryOperator<Object> compactor) {
+        this.maxValues = maxValues;
+        this.compactor = compactor;
         this.text = text;
-        this.at = start();
+        this.position = contentStart();
     }
 
     /** The value of a text in UTF-8. */
@@ -71,131 +71,131 @@ public final class LenientJson {
     /**
      * The value of a text in UTF-8, in bounded memory. A value can take 30 times as much memory as its text.
      *
-     * @param valuesMax how many values the result may have, with all inner ones
-     * @param packing replaces each element of the lists in the outermost object by a smaller form, which counts as one value
+     * @param maxValues how many values the result may have, with all inner ones
+     * @param compactor replaces each element of the lists in the outermost object by a smaller form, which counts as one value
      */
-    public static @Nullable Object read(byte[] utf8, int valuesMax, @Nullable UnaryOperator<Object> packing)
+    public static @Nullable Object read(byte[] utf8, int maxValues, @Nullable UnaryOperator<Object> compactor)
             throws NotJsonException {
         String text = new String(utf8, StandardCharsets.UTF_8);
-        LenientJson json = new LenientJson(text, valuesMax, packing);
+        LenientJson json = new LenientJson(text, maxValues, compactor);
         // Invalid bytes became replacement characters, but the text may also contain such characters itself.
         if (text.indexOf(REPLACEMENT) >= 0) {
-            CharBuffer valid = CharBuffer.allocate(text.length());
+            CharBuffer decoded = CharBuffer.allocate(text.length());
             if (StandardCharsets.UTF_8
                     .newDecoder()
-                    .decode(ByteBuffer.wrap(utf8), valid, true)
+                    .decode(ByteBuffer.wrap(utf8), decoded, true)
                     .isError()) {
-                throw json.fault(valid.position(), "a byte that is not UTF-8");
+                throw json.syntaxError(decoded.position(), "a byte that is not UTF-8");
             }
         }
-        return json.document();
+        return json.parseDocument();
     }
 
     /** The value of a text. */
     public static @Nullable Object read(String text) throws NotJsonException {
-        return new LenientJson(text, Integer.MAX_VALUE, null).document();
+        return new LenientJson(text, Integer.MAX_VALUE, null).parseDocument();
     }
 
-    private @Nullable Object document() throws NotJsonException {
-        Object value = value(0);
-        if (next() != END) {
+    private @Nullable Object parseDocument() throws NotJsonException {
+        Object value = parseValue(0);
+        if (skipWhitespaceAndPeek() != END) {
             throw unexpected("the end of the text");
         }
         return value;
     }
 
     /** @param depth how many objects and lists are open */
-    private @Nullable Object value(int depth) throws NotJsonException {
-        int next = next();
+    private @Nullable Object parseValue(int depth) throws NotJsonException {
+        int next = skipWhitespaceAndPeek();
         if ((next == '{' || next == '[') && depth == DEPTH_MAX) {
-            throw fault(at, "objects and lists are nested more than " + DEPTH_MAX + " deep");
+            throw syntaxError(position, "objects and lists are nested more than " + DEPTH_MAX + " deep");
         }
-        if (++values > valuesMax) {
-            throw fault(at, "there are more than " + valuesMax + " values");
+        if (++valueCount > maxValues) {
+            throw syntaxError(position, "there are more than " + maxValues + " values");
         }
         return switch (next) {
-            case '{' -> object(depth + 1);
-            case '[' -> list(depth + 1);
-            case '"', '\'' -> string();
-            default -> next == '-' || isDigit(next) ? number() : word();
+            case '{' -> parseObject(depth + 1);
+            case '[' -> parseList(depth + 1);
+            case '"', '\'' -> parseString();
+            default -> next == '-' || isDigit(next) ? parseNumber() : parseLiteral();
         };
     }
 
-    private Map<String, @Nullable Object> object(int depth) throws NotJsonException {
+    private Map<String, @Nullable Object> parseObject(int depth) throws NotJsonException {
         Map<String, @Nullable Object> members = new LinkedHashMap<>();
-        at++;
-        while (next() != '}') {
+        position++;
+        while (skipWhitespaceAndPeek() != '}') {
             if (peek() != '"' && peek() != '\'') {
                 throw unexpected("a name in quotes or '}'");
             }
-            String name = names.computeIfAbsent(string(), first -> first);
-            if (next() != ':') {
+            String name = internedKeys.computeIfAbsent(parseString(), key -> key);
+            if (skipWhitespaceAndPeek() != ':') {
                 throw unexpected("':'");
             }
-            at++;
-            members.put(name, value(depth));
-            separator('}');
+            position++;
+            members.put(name, parseValue(depth));
+            skipSeparator('}');
         }
-        at++;
+        position++;
         return members;
     }
 
-    private List<@Nullable Object> list(int depth) throws NotJsonException {
+    private List<@Nullable Object> parseList(int depth) throws NotJsonException {
         List<@Nullable Object> elements = new ArrayList<>();
-        at++;
-        while (next() != ']') {
-            int before = values;
-            Object element = value(depth);
-            if (packing != null && element != null && depth == 2) {
-                element = packing.apply(element);
-                values = before + 1;
+        position++;
+        while (skipWhitespaceAndPeek() != ']') {
+            int countBefore = valueCount;
+            Object element = parseValue(depth);
+            if (compactor != null && element != null && depth == 2) {
+                element = compactor.apply(element);
+                valueCount = countBefore + 1;
             }
             elements.add(element);
-            separator(']');
+            skipSeparator(']');
         }
-        at++;
+        position++;
         return elements;
     }
 
     /** Skips a comma. The closing bracket is left for the caller. */
-    private void separator(char end) throws NotJsonException {
-        int next = next();
+    private void skipSeparator(char end) throws NotJsonException {
+        int next = skipWhitespaceAndPeek();
         if (next == ',') {
-            at++;
+            position++;
         } else if (next != end) {
             throw unexpected("',' or '" + end + "'");
         }
     }
 
-    private String string() throws NotJsonException {
-        int start = at++;
+    private String parseString() throws NotJsonException {
+        int start = position++;
         char quote = text.charAt(start);
-        String plain = plainCharacters(start);
+        String plain = readUnescaped(start);
         if (peek() == quote) {
-            at++;
+            position++;
             return plain;
         }
         StringBuilder unescaped = new StringBuilder(plain);
         while (peek() != quote) {
-            at++;
+            position++;
             unescape(unescaped);
-            unescaped.append(plainCharacters(start));
+            unescaped.append(readUnescaped(start));
         }
-        at++;
+        position++;
         return unescaped.toString();
     }
 
     /** The characters of a string up to the next backslash or the closing quote. */
-    private String plainCharacters(int start) throws NotJsonException {
+    private String readUnescaped(int start) throws NotJsonException {
         char quote = text.charAt(start);
-        int first = at;
+        int runStart = position;
         while (peek() != quote && peek() != '\\') {
             if (peek() == END) {
-                throw fault(start, "a string without its closing " + quote);
+                throw syntaxError(start, "a string without its closing " + quote);
             }
-            at++;
+            position++;
         }
-        return text.substring(first, at);
+        return text.substring(runStart, position);
     }
 
     /**
@@ -212,7 +212,7 @@ public final class LenientJson {
             case 'r' -> out.append('\r');
             case 't' -> out.append('\t');
             default -> {
-                if (escaped != 'u' || codeUnit(at) < 0) {
+                if (escaped != 'u' || codeUnitAt(position) < 0) {
                     out.append('\\');
                     return;
                 }
@@ -220,28 +220,28 @@ public final class LenientJson {
                 return;
             }
         }
-        at++;
+        position++;
     }
 
     /** Replaces half of a surrogate pair, as RabbitMQ does, because UTF-8 cannot encode it. */
     private void unescapeUnicode(StringBuilder out) {
-        char unit = (char) codeUnit(at);
-        at += 5;
+        char unit = (char) codeUnitAt(position);
+        position += 5;
         if (!Character.isSurrogate(unit)) {
             out.append(unit);
             return;
         }
-        int low = peek() == '\\' ? codeUnit(at + 1) : -1;
+        int low = peek() == '\\' ? codeUnitAt(position + 1) : -1;
         if (Character.isHighSurrogate(unit) && low >= 0 && Character.isLowSurrogate((char) low)) {
             out.append(unit).append((char) low);
-            at += 6;
+            position += 6;
         } else {
             out.append(REPLACEMENT);
         }
     }
 
     /** The value of an escape like {@code u0041} at this index, or -1 if there is none. */
-    private int codeUnit(int index) {
+    private int codeUnitAt(int index) {
         if (index + 5 > text.length() || text.charAt(index) != 'u') {
             return -1;
         }
@@ -253,55 +253,55 @@ public final class LenientJson {
         return HexFormat.fromHexDigits(text, index + 1, index + 5);
     }
 
-    private Object number() throws NotJsonException {
-        int start = at;
+    private Object parseNumber() throws NotJsonException {
+        int start = position;
         if (peek() == '-') {
-            at++;
+            position++;
         }
         if (peek() == '0') {
-            at++;
+            position++;
         } else {
-            digits();
+            skipDigits();
         }
-        int whole = at;
+        int integerEnd = position;
         if (peek() == '.') {
-            at++;
-            digits();
+            position++;
+            skipDigits();
         }
         if (peek() == 'e' || peek() == 'E') {
-            at++;
+            position++;
             if (peek() == '+' || peek() == '-') {
-                at++;
+                position++;
             }
-            digits();
+            skipDigits();
         }
-        if (at - start > NUMBER_LENGTH_MAX) {
-            throw fault(start, "a number of more than " + NUMBER_LENGTH_MAX + " characters");
+        if (position - start > MAX_NUMBER_LENGTH) {
+            throw syntaxError(start, "a number of more than " + MAX_NUMBER_LENGTH + " characters");
         }
-        String number = text.substring(start, at);
-        if (at == whole) {
-            return whole(new BigInteger(number));
+        String number = text.substring(start, position);
+        if (position == integerEnd) {
+            return narrow(new BigInteger(number));
         }
         Double value = Double.valueOf(number);
         if (value.isInfinite()) {
-            throw fault(start, "a number that is too large");
+            throw syntaxError(start, "a number that is too large");
         }
         return value;
     }
 
-    private static Object whole(BigInteger number) {
+    private static Object narrow(BigInteger number) {
         if (number.bitLength() < Integer.SIZE) {
             return number.intValue();
         }
         return number.bitLength() < Long.SIZE ? (Object) number.longValue() : number;
     }
 
-    private void digits() throws NotJsonException {
+    private void skipDigits() throws NotJsonException {
         if (!isDigit(peek())) {
             throw unexpected("a digit");
         }
         while (isDigit(peek())) {
-            at++;
+            position++;
         }
     }
 
@@ -309,13 +309,13 @@ public final class LenientJson {
         return character >= '0' && character <= '9';
     }
 
-    private @Nullable Object word() throws NotJsonException {
-        int start = at;
-        while (at < text.length() && Character.isLetterOrDigit(text.charAt(at))) {
-            at++;
+    private @Nullable Object parseLiteral() throws NotJsonException {
+        int start = position;
+        while (position < text.length() && Character.isLetterOrDigit(text.charAt(position))) {
+            position++;
         }
-        String word = text.substring(start, at);
-        switch (word) {
+        String token = text.substring(start, position);
+        switch (token) {
             case "true":
                 return true;
             case "false":
@@ -325,23 +325,23 @@ public final class LenientJson {
             case "":
                 throw unexpected("a value");
             default:
-                throw fault(start, "unexpected " + quoted(word) + ", expected a value; a text needs quotes");
+                throw syntaxError(start, "unexpected " + quote(token) + ", expected a value; a text needs quotes");
         }
     }
 
     /** The character here, or {@link #END}. */
     private int peek() {
-        return at < text.length() ? text.charAt(at) : END;
+        return position < text.length() ? text.charAt(position) : END;
     }
 
     /** Skips white space and comments; the character after them, or {@link #END}. */
-    private int next() throws NotJsonException {
+    private int skipWhitespaceAndPeek() throws NotJsonException {
         while (true) {
             int next = peek();
             if (next == '/') {
                 skipComment();
             } else if (next == ' ' || next == '\n' || next == '\r' || next == '\t') {
-                at++;
+                position++;
             } else {
                 return next;
             }
@@ -349,15 +349,15 @@ public final class LenientJson {
     }
 
     private void skipComment() throws NotJsonException {
-        if (text.startsWith("//", at)) {
-            int end = text.indexOf('\n', at);
-            at = end < 0 ? text.length() : end;
-        } else if (text.startsWith("/*", at)) {
-            int end = text.indexOf("*/", at + 2);
+        if (text.startsWith("//", position)) {
+            int end = text.indexOf('\n', position);
+            position = end < 0 ? text.length() : end;
+        } else if (text.startsWith("/*", position)) {
+            int end = text.indexOf("*/", position + 2);
             if (end < 0) {
-                throw fault(at, "a comment without its closing */");
+                throw syntaxError(position, "a comment without its closing */");
             }
-            at = end + 2;
+            position = end + 2;
         } else {
             throw unexpected("a comment after '/'");
         }
@@ -365,31 +365,31 @@ public final class LenientJson {
 
     private NotJsonException unexpected(String expected) {
         String found = "end of the text";
-        if (at < text.length()) {
-            int character = text.codePointAt(at);
+        if (position < text.length()) {
+            int character = text.codePointAt(position);
             boolean isVisible =
                     character > ' ' && !Character.isISOControl(character) && !Character.isSpaceChar(character);
             found = isVisible ? "'" + Character.toString(character) + "'" : String.format("U+%04X", character);
         }
-        return fault(at, "unexpected " + found + ", expected " + expected);
+        return syntaxError(position, "unexpected " + found + ", expected " + expected);
     }
 
-    private static String quoted(String word) {
-        return "'" + (word.length() > QUOTED_LENGTH_MAX ? word.substring(0, QUOTED_LENGTH_MAX) + "…" : word) + "'";
+    private static String quote(String token) {
+        return "'" + (token.length() > MAX_QUOTED_LENGTH ? token.substring(0, MAX_QUOTED_LENGTH) + "…" : token) + "'";
     }
 
-    private NotJsonException fault(int index, String what) {
+    private NotJsonException syntaxError(int index, String message) {
         int line = 1;
-        int lineStart = start();
+        int lineStart = contentStart();
         for (int end = text.indexOf('\n'); end >= 0 && end < index; end = text.indexOf('\n', lineStart)) {
             line++;
             lineStart = end + 1;
         }
         int column = text.codePointCount(lineStart, index) + 1;
-        return new NotJsonException("line " + line + ", column " + column + ": " + what);
+        return new NotJsonException("line " + line + ", column " + column + ": " + message);
     }
 
-    private int start() {
+    private int contentStart() {
         return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? 1 : 0;
     }
 }

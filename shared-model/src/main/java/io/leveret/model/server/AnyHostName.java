@@ -28,17 +28,18 @@ public class AnyHostName extends Http11NioProtocol {
         return new Http11Processor(this, getAdapter()) {
             @Override
             protected void parseHost(MessageBytes header) {
-                Matcher host = HOST.matcher(header == null || header.isNull() ? "" : text(header));
-                if (!host.matches()) {
+                Matcher matcher = HOST.matcher(header == null || header.isNull() ? "" : text(header));
+                if (!matcher.matches()) {
                     super.parseHost(header);
                     return;
                 }
                 // Tomcat still checks the port.
-                byte[] plain = ("host" + host.group().substring(host.end(1))).getBytes(StandardCharsets.US_ASCII);
-                MessageBytes standIn = MessageBytes.newInstance();
-                standIn.setBytes(plain, 0, plain.length);
-                super.parseHost(standIn);
-                request.serverName().setString(host.group(1));
+                byte[] substituteBytes =
+                        ("host" + matcher.group().substring(matcher.end(1))).getBytes(StandardCharsets.US_ASCII);
+                MessageBytes substitute = MessageBytes.newInstance();
+                substitute.setBytes(substituteBytes, 0, substituteBytes.length);
+                super.parseHost(substitute);
+                request.serverName().setString(matcher.group(1));
             }
         };
     }

@@ -39,15 +39,14 @@ final class KeyDecryptor {
 
     private static PrivateKeyInfo decrypt(Object key, char[] password)
             throws IOException, OperatorCreationException, PKCSException {
-        if (key instanceof PEMEncryptedKeyPair traditional) {
-            return traditional
-                    .decryptKeyPair(new JcePEMDecryptorProviderBuilder()
+        if (key instanceof PEMEncryptedKeyPair keyPair) {
+            return keyPair.decryptKeyPair(new JcePEMDecryptorProviderBuilder()
                             .setProvider(PROVIDER)
                             .build(password))
                     .getPrivateKeyInfo();
         }
-        if (key instanceof PKCS8EncryptedPrivateKeyInfo standard) {
-            return standard.decryptPrivateKeyInfo(new JceOpenSSLPKCS8DecryptorProviderBuilder()
+        if (key instanceof PKCS8EncryptedPrivateKeyInfo pkcs8Key) {
+            return pkcs8Key.decryptPrivateKeyInfo(new JceOpenSSLPKCS8DecryptorProviderBuilder()
                     .setProvider(PROVIDER)
                     .build(password));
         }

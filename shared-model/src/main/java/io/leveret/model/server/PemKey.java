@@ -32,17 +32,17 @@ public record PemKey(String location, @Nullable String password) implements Prot
      */
     public String read() throws IOException {
         String text = file().getContentAsString(StandardCharsets.UTF_8);
-        Matcher key = ENCRYPTED.matcher(text);
-        if (!key.find()) {
+        Matcher matcher = ENCRYPTED.matcher(text);
+        if (!matcher.find()) {
             return text;
         }
         if (password == null || password.isEmpty()) {
             throw new IllegalStateException("the key in " + location + " is encrypted. Set its password");
         }
-        String plain = KeyDecryptor.decrypt(key.group(), password)
+        String decrypted = KeyDecryptor.decrypt(matcher.group(), password)
                 .orElseThrow(() ->
                         new IllegalStateException("cannot decrypt the key in " + location + ". Check its password"));
-        return text.substring(0, key.start()) + plain + text.substring(key.end());
+        return text.substring(0, matcher.start()) + decrypted + text.substring(matcher.end());
     }
 
     private Resource file() {
@@ -50,8 +50,8 @@ public record PemKey(String location, @Nullable String password) implements Prot
     }
 
     @Override
-    public @Nullable Resource resolve(String asked, ResourceLoader loader) {
-        if (!asked.equals(location)) {
+    public @Nullable Resource resolve(String requestedLocation, ResourceLoader loader) {
+        if (!requestedLocation.equals(location)) {
             return null;
         }
         return new AbstractResource() {

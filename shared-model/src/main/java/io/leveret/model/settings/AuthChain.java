@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects {@code auth_backends} and {@code auth_cache.cached_backend}, each for its variable. */
 final class AuthChain {
-    static final String CHAIN = "LEVERET_AUTH_BACKENDS";
-    static final String CACHED = "LEVERET_AUTH_CACHE_BACKEND";
+    static final String CHAIN_VARIABLE = "LEVERET_AUTH_BACKENDS";
+    static final String CACHED_BACKEND_VARIABLE = "LEVERET_AUTH_CACHE_BACKEND";
 
     private static final List<String> BACKENDS = List.of("internal", "ldap", "http", "oauth2", "cache");
 
@@ -34,10 +34,10 @@ final class AuthChain {
 
         void set(ErlangTerm term) {
             if (term instanceof Tuple pair && pair.elements().size() == 2) {
-                set("authn", backend(pair.elements().get(0)));
-                set("authz", backend(pair.elements().get(1)));
+                set("authn", parseBackend(pair.elements().get(0)));
+                set("authz", parseBackend(pair.elements().get(1)));
             } else {
-                set("", backend(term));
+                set("", parseBackend(term));
             }
         }
 
@@ -49,49 +49,49 @@ final class AuthChain {
 
     /** @throws IllegalArgumentException with the reason, if the setting is invalid */
     void put(Setting setting, String variable, Map<String, String> variables) {
-        String[] key = (setting.key() + "..").split("\\.", -1);
-        if (variable.equals(CACHED)) {
-            if (key[2].isEmpty()) {
+        String[] keyParts = (setting.key() + "..").split("\\.", -1);
+        if (variable.equals(CACHED_BACKEND_VARIABLE)) {
+            if (keyParts[2].isEmpty()) {
                 cached.set(ErlangTerm.parse(setting.value()));
             } else {
-                cached.set(key[2], backend(setting.value()));
+                cached.set(keyParts[2], parseBackend(setting.value()));
             }
-            variables.put(CACHED, cached.toString());
+            variables.put(CACHED_BACKEND_VARIABLE, cached.toString());
             return;
         }
-        if (key[1].isEmpty() && ErlangTerm.parse(setting.value()) instanceof Sequence list) {
-            list.elements().forEach(each -> entry(chain.size()).set(each));
-        } else if (key[1].matches("[0-9]{1,9}")) {
-            entry(Integer.parseInt(key[1])).set(key[2], backend(setting.value()));
+        if (keyParts[1].isEmpty() && ErlangTerm.parse(setting.value()) instanceof Sequence list) {
+            list.elements().forEach(term -> entry(chain.size()).set(term));
+        } else if (keyParts[1].matches("[0-9]{1,9}")) {
+            entry(Integer.parseInt(keyParts[1])).set(keyParts[2], parseBackend(setting.value()));
         } else {
             throw new IllegalArgumentException("the position in the chain must be a number, as in auth_backends.1");
         }
         variables.put(
-                CHAIN,
+                CHAIN_VARIABLE,
                 chain.isEmpty()
                         ? "none"
                         : chain.values().stream().map(Entry::toString).collect(Collectors.joining(",")));
     }
 
     private Entry entry(int position) {
-        return chain.computeIfAbsent(position, key -> new Entry());
+        return chain.computeIfAbsent(position, ignored -> new Entry());
     }
 
-    private static String backend(ErlangTerm term) {
+    private static String parseBackend(ErlangTerm term) {
         if (term instanceof Sequence list && list.elements().size() == 1) {
-            return backend(list.elements().get(0));
+            return parseBackend(list.elements().get(0));
         } else if (!term.isSimple()) {
             throw new IllegalArgumentException(
                     "an entry has one backend for authentication, and one for authorisation");
         }
-        return backend(term.word());
+        return parseBackend(term.word());
     }
 
-    private static String backend(String written) {
-        String name = written.replaceFirst("^rabbit_auth_backend_", "").replaceFirst("^oauth$", "oauth2");
+    private static String parseBackend(String configuredName) {
+        String name = configuredName.replaceFirst("^rabbit_auth_backend_", "").replaceFirst("^oauth$", "oauth2");
         if (!BACKENDS.contains(name)) {
             throw new IllegalArgumentException(
-                    "Leveret has no backend '" + written + "'. It has " + String.join(", ", BACKENDS));
+                    "Leveret has no backend '" + configuredName + "'. It has " + String.join(", ", BACKENDS));
         }
         return name;
     }

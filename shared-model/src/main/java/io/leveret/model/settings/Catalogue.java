@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A table of settings with their effects, from the resources. */
 final class Catalogue {
-    private static final int COLUMNS_MAX = 4;
+    private static final int MAX_COLUMNS = 4;
 
     private final Map<String, SettingRule> rules = new LinkedHashMap<>();
 
@@ -30,22 +30,22 @@ final class Catalogue {
 
     /** @param hasTypes whether the second column is a type */
     private Catalogue(String resource, boolean hasTypes) {
-        for (String line : text(resource).lines().toList()) {
+        for (String line : readResource(resource).lines().toList()) {
             if (!line.isBlank() && !line.startsWith("#")) {
-                String[] parts = line.strip().split(" {2,}", hasTypes ? COLUMNS_MAX : COLUMNS_MAX - 1);
-                int effect = hasTypes ? 2 : 1;
+                String[] parts = line.strip().split(" {2,}", hasTypes ? MAX_COLUMNS : MAX_COLUMNS - 1);
+                int effectColumn = hasTypes ? 2 : 1;
                 rules.put(
                         parts[0],
                         new SettingRule(
                                 parts[0],
                                 hasTypes ? parts[1] : "text",
-                                Effect.valueOf(parts[effect].toUpperCase(Locale.ROOT)),
-                                parts.length > effect + 1 ? parts[effect + 1].strip() : ""));
+                                Effect.valueOf(parts[effectColumn].toUpperCase(Locale.ROOT)),
+                                parts.length > effectColumn + 1 ? parts[effectColumn + 1].strip() : ""));
             }
         }
     }
 
-    private static String text(String resource) {
+    private static String readResource(String resource) {
         try (InputStream stream = Objects.requireNonNull(Catalogue.class.getResourceAsStream(resource), resource)) {
             return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -56,26 +56,26 @@ final class Catalogue {
     /** The rule for a setting: the one for its value, for its key, or for the longest beginning of its key. */
     @Nullable
     SettingRule find(String key, String value) {
-        SettingRule exact = forValue(key, value);
+        SettingRule rule = findExact(key, value);
         int end = key.length();
-        while (exact == null && end > 0) {
+        while (rule == null && end > 0) {
             end = key.lastIndexOf('.', end - 1);
-            exact = end < 0 ? null : forValue(key.substring(0, end) + ".*", value);
+            rule = end < 0 ? null : findExact(key.substring(0, end) + ".*", value);
         }
         // Some keys have an underscore before the part that varies.
-        return exact == null && key.contains("_") ? rules.get(key.substring(0, key.lastIndexOf('_')) + "_*") : exact;
+        return rule == null && key.contains("_") ? rules.get(key.substring(0, key.lastIndexOf('_')) + "_*") : rule;
     }
 
-    private @Nullable SettingRule forValue(String key, String value) {
-        SettingRule special = rules.get(key + "=" + value);
-        return special == null ? rules.get(key) : special;
+    private @Nullable SettingRule findExact(String key, String value) {
+        SettingRule valueRule = rules.get(key + "=" + value);
+        return valueRule == null ? rules.get(key) : valueRule;
     }
 
     /** Whether any known key begins with the same word as this one. */
     boolean hasSection(String key) {
-        String word = key.replaceFirst("\\..*", "");
+        String section = key.replaceFirst("\\..*", "");
         return find(key, "") != null
-                || rules.keySet().stream().anyMatch(each -> each.equals(word) || each.startsWith(word + "."));
+                || rules.keySet().stream().anyMatch(each -> each.equals(section) || each.startsWith(section + "."));
     }
 
     Map<String, SettingRule> all() {
@@ -84,14 +84,14 @@ final class Catalogue {
 
     /** The known key that is most like an unknown one; null when none is. */
     @Nullable
-    String similar(String key) {
+    String findSimilar(String key) {
         String best = null;
-        int least = 1 + key.length() / 4;
+        int bestDistance = 1 + key.length() / 4;
         for (String each : rules.keySet()) {
-            boolean isLonger = each.startsWith(key + ".") && !each.endsWith("*");
-            int distance = isLonger ? 0 : EditDistance.between(key, each);
-            if (!each.contains("=") && distance < least) {
-                least = distance;
+            boolean extendsKey = each.startsWith(key + ".") && !each.endsWith("*");
+            int distance = extendsKey ? 0 : EditDistance.between(key, each);
+            if (!each.contains("=") && distance < bestDistance) {
+                bestDistance = distance;
                 best = each.replace("*", "1");
             }
         }

@@ -25,7 +25,7 @@ final class ClassicFormat {
             Map.entry("rabbitmq_auth_backend_oauth2", "auth_oauth2."),
             Map.entry("rabbitmq_auth_backend_cache", "auth_cache."));
 
-    private static final Map<String, String> RENAMED = Map.ofEntries(
+    private static final Map<String, String> RENAMED_KEYS = Map.ofEntries(
             Map.entry("tcp_listeners", "listeners.tcp"),
             Map.entry("ssl_listeners", "listeners.ssl"),
             Map.entry("cluster_nodes", "cluster_formation.classic_config.nodes"),
@@ -48,7 +48,7 @@ final class ClassicFormat {
             Map.entry("management.ssl_config", "management.ssl"));
 
     /** The keys of values that have a name in {@code rabbitmq.conf} only. */
-    private static final Map<String, String> COMPLETED = Map.of(
+    private static final Map<String, String> FULL_KEYS = Map.of(
             "vm_memory_high_watermark", "vm_memory_high_watermark.relative",
             "disk_free_limit", "disk_free_limit.absolute",
             "disk_free_limit.mem_relative", "disk_free_limit.relative",
@@ -59,7 +59,7 @@ final class ClassicFormat {
             "default_permissions.3", "default_permissions.read");
 
     /** The value of these keys is the source of their term, which is parsed later. */
-    private static final Set<String> TERMS = Set.of(
+    private static final Set<String> RAW_TERM_KEYS = Set.of(
             "auth_backends",
             "auth_cache.cached_backend",
             "auth_ldap.vhost_access_query",
@@ -74,18 +74,18 @@ final class ClassicFormat {
     private static final int IPV6_GROUPS = 8;
 
     private final String file;
-    private final SettingMap into;
+    private final SettingMap target;
 
-    private ClassicFormat(String file, SettingMap into) {
+    private ClassicFormat(String file, SettingMap target) {
         this.file = file;
-        this.into = into;
+        this.target = target;
     }
 
     /** @param file its name, for the places */
-    static void read(String file, ErlangTerm term, SettingMap into, List<String> faults) {
-        ClassicFormat format = new ClassicFormat(file, into);
+    static void read(String file, ErlangTerm term, SettingMap target, List<String> errors) {
+        ClassicFormat format = new ClassicFormat(file, target);
         if (!(term instanceof Sequence applications)) {
-            faults.add(file + ":1 this should be a list of applications with their settings");
+            errors.add(file + ":1 this should be a list of applications with their settings");
             return;
         }
         for (ErlangTerm each : applications.elements()) {
@@ -93,29 +93,29 @@ final class ClassicFormat {
                     && pair.elements().size() == 2
                     && pair.elements().get(0) instanceof Atom name
                     && pair.elements().get(1) instanceof Sequence settings) {
-                format.application(name.name(), settings, faults);
+                format.readApplication(name.name(), settings, errors);
             } else {
-                faults.add(file + ":" + (each instanceof Tuple tuple ? tuple.line() : 1)
+                errors.add(file + ":" + (each instanceof Tuple tuple ? tuple.line() : 1)
                         + " this should be {application, [settings]}");
             }
         }
     }
 
-    private void application(String name, Sequence settings, List<String> faults) {
+    private void readApplication(String name, Sequence settings, List<String> errors) {
         String prefix = PREFIXES.getOrDefault(name, name.replaceFirst("^rabbitmq_", "") + ".");
-        for (ErlangTerm each : settings.elements()) {
-            if (each instanceof Tuple pair && isPair(pair)) {
+        for (ErlangTerm term : settings.elements()) {
+            if (term instanceof Tuple pair && isPair(pair)) {
                 String key = prefix + pair.elements().get(0).word();
-                String renamed = RENAMED.getOrDefault(key, key);
+                String renamed = RENAMED_KEYS.getOrDefault(key, key);
                 clear(renamed);
-                OAuthKeys.clearFor(renamed, into);
+                OAuthKeys.clearFor(renamed, target);
                 try {
                     add(file + ":" + pair.line(), renamed, pair.elements().get(1));
                 } catch (IllegalArgumentException e) {
-                    faults.add(file + ":" + pair.line() + " " + key + ": " + e.getMessage());
+                    errors.add(file + ":" + pair.line() + " " + key + ": " + e.getMessage());
                 }
             } else {
-                faults.add(file + ":" + (each instanceof Tuple tuple ? tuple.line() : 1) + " a setting of " + name
+                errors.add(file + ":" + (term instanceof Tuple tuple ? tuple.line() : 1) + " a setting of " + name
                         + " should be {key, value}");
             }
         }
@@ -123,10 +123,11 @@ final class ClassicFormat {
 
     private void clear(String key) {
         // In RabbitMQ this is a setting of its own, ssl_hostname_verification.
-        Setting kept = key.matches("auth_(ldap|http)\\.ssl_options") ? into.get(key + ".hostname_verification") : null;
-        into.clear(key);
-        if (kept != null) {
-            into.put(kept);
+        Setting preserved =
+                key.matches("auth_(ldap|http)\\.ssl_options") ? target.get(key + ".hostname_verification") : null;
+        target.clear(key);
+        if (preserved != null) {
+            target.put(preserved);
         }
     }
 
@@ -134,76 +135,81 @@ final class ClassicFormat {
         return tuple.elements().size() == 2 && tuple.elements().get(0) instanceof Atom;
     }
 
-    private void add(String place, String key, ErlangTerm value) {
-        if (TERMS.contains(key)) {
-            put(place, key, value.source());
+    private void add(String location, String key, ErlangTerm value) {
+        if (RAW_TERM_KEYS.contains(key)) {
+            put(location, key, value.source());
         } else if (value.isSimple()) {
-            put(place, key, value.word());
+            put(location, key, value.word());
         } else if (key.equals("shovel.shovels")) {
-            put(place, key, ClassicShovels.json(value));
+            put(location, key, ClassicShovels.toJson(value));
         } else if (value instanceof Tuple tuple) {
-            addTuple(place, key, tuple);
+            addTuple(location, key, tuple);
         } else if (value instanceof Sequence list) {
-            addList(place, key, list.elements());
+            addList(location, key, list.elements());
         }
     }
 
-    private void addTuple(String place, String key, Tuple tuple) {
+    private void addTuple(String location, String key, Tuple tuple) {
         List<ErlangTerm> elements = tuple.elements();
         if (isPair(tuple) && elements.get(0).word().equals("encrypted")) {
             throw new IllegalArgumentException(
                     "encrypted values cannot be read. Write the value itself, or $(VARIABLE) in rabbitmq.conf");
         } else if (key.matches("auth_ldap\\.(dn_lookup|other)_bind") && elements.size() == 2) {
-            add(place, key + ".user_dn", elements.get(0));
-            add(place, key + ".password", elements.get(1));
+            add(location, key + ".user_dn", elements.get(0));
+            add(location, key + ".password", elements.get(1));
         } else if (isPair(tuple)) {
-            add(place, key + "." + elements.get(0).word(), elements.get(1));
+            add(location, key + "." + elements.get(0).word(), elements.get(1));
         } else if (!elements.isEmpty() && elements.get(0) instanceof Sequence first) {
-            addList(place, key, first.elements()); // {[nodes], disc}: the type of the nodes says nothing here
+            addList(location, key, first.elements()); // {[nodes], disc}: the type of the nodes says nothing here
         } else {
-            put(place, key, joined(elements));
+            put(location, key, formatAddress(elements));
         }
     }
 
     /** A tuple of numbers is an IP address, also inside another tuple, where a port follows it. */
-    private static String joined(List<ErlangTerm> elements) {
-        Stream<String> words = elements.stream().map(ClassicFormat::part);
+    private static String formatAddress(List<ErlangTerm> elements) {
+        Stream<String> components = elements.stream().map(ClassicFormat::formatComponent);
         if (!elements.stream().allMatch(Digits.class::isInstance)) {
-            return words.collect(Collectors.joining(":"));
+            return components.collect(Collectors.joining(":"));
         }
         return elements.size() == IPV6_GROUPS
-                ? words.map(each -> Integer.toHexString(Integer.parseInt(each))).collect(Collectors.joining(":"))
-                : words.collect(Collectors.joining("."));
+                ? components
+                        .map(each -> Integer.toHexString(Integer.parseInt(each)))
+                        .collect(Collectors.joining(":"))
+                : components.collect(Collectors.joining("."));
     }
 
-    private static String part(ErlangTerm term) {
-        return term instanceof Tuple tuple ? joined(tuple.elements()) : term.word();
+    private static String formatComponent(ErlangTerm term) {
+        return term instanceof Tuple tuple ? formatAddress(tuple.elements()) : term.word();
     }
 
-    private void addList(String place, String key, List<ErlangTerm> elements) {
+    private void addList(String location, String key, List<ErlangTerm> elements) {
         if (elements.isEmpty()) {
-            put(place, key, "none");
+            put(location, key, "none");
         }
-        boolean hasKeys = elements.stream().anyMatch(each -> each instanceof Tuple tuple && isPair(tuple));
-        int number = 0;
-        for (ErlangTerm each : elements) {
-            number++;
+        boolean hasKeys = elements.stream().anyMatch(term -> term instanceof Tuple tuple && isPair(tuple));
+        int position = 0;
+        for (ErlangTerm term : elements) {
+            position++;
             if (hasKeys) {
-                add(place, each.isSimple() ? key + "." + each.word() : key, each.isSimple() ? new Atom("true") : each);
+                add(
+                        location,
+                        term.isSimple() ? key + "." + term.word() : key,
+                        term.isSimple() ? new Atom("true") : term);
             } else if (key.equals("loopback_users") || key.equals("default_user_tags")) {
-                put(place, key + "." + each.word(), "true");
+                put(location, key + "." + term.word(), "true");
             } else {
-                add(place, key + "." + number, each);
+                add(location, key + "." + position, term);
             }
         }
     }
 
-    private void put(String place, String key, String value) {
-        String full = COMPLETED
-                .getOrDefault(key, OAuthKeys.inConf(key))
+    private void put(String location, String key, String value) {
+        String fullKey = FULL_KEYS
+                .getOrDefault(key, OAuthKeys.toConfKey(key))
                 .replace("prometheus.ssl.ssl_opts.", "prometheus.ssl.");
-        boolean isCategory = key.startsWith("log.") && key.indexOf('.', 4) < 0;
-        boolean isWithoutLimit = key.equals("consumer_timeout") && value.matches("[a-z]\\w*");
-        into.putTerm(new Setting(place, isCategory ? full + ".level" : full, isWithoutLimit ? "0" : value));
+        boolean isLogCategory = key.startsWith("log.") && key.indexOf('.', 4) < 0;
+        boolean isUnlimited = key.equals("consumer_timeout") && value.matches("[a-z]\\w*");
+        target.putTerm(new Setting(location, isLogCategory ? fullKey + ".level" : fullKey, isUnlimited ? "0" : value));
     }
 }

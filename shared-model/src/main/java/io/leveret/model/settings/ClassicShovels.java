@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /** Translates the static shovels of {@code advanced.config} into the JSON that a node reads. The node checks the values. */
 final class ClassicShovels {
     /** The keys of the two ends have these prefixes in JSON. Versions before 3.7 wrote the plural. */
-    private static final Map<String, String> ENDS =
+    private static final Map<String, String> ENDPOINT_PREFIXES =
             Map.of("source", "src-", "sources", "src-", "destination", "dest-", "destinations", "dest-");
 
     private static final Map<String, String> PUBLISH_FIELDS =
@@ -23,41 +23,43 @@ final class ClassicShovels {
     private ClassicShovels() {}
 
     /** @throws IllegalArgumentException when a term has the wrong shape */
-    static String json(ErlangTerm shovels) {
-        Map<String, String> all = new LinkedHashMap<>();
+    static String toJson(ErlangTerm shovels) {
+        Map<String, String> shovelsByName = new LinkedHashMap<>();
         properties(shovels).forEach((name, shovel) -> {
             Map<String, String> keys = new LinkedHashMap<>();
             add("", shovel, keys);
-            all.put(name, object(keys));
+            shovelsByName.put(name, toJsonObject(keys));
         });
-        return object(all);
+        return toJsonObject(shovelsByName);
     }
 
     private static void add(String prefix, ErlangTerm settings, Map<String, String> keys) {
         properties(settings).forEach((key, value) -> {
-            String end = ENDS.get(key);
-            if (end != null) {
-                add(end, value, keys);
+            String endpointPrefix = ENDPOINT_PREFIXES.get(key);
+            if (endpointPrefix != null) {
+                add(endpointPrefix, value, keys);
                 return;
             }
             String name = prefix + key.replace('_', '-');
             switch (key) {
                 case "uris", "brokers", "broker" ->
-                    keys.put(prefix + "uri", value.isSimple() ? value(value) : list(value, ClassicShovels::value));
-                case "queue" -> keys.put(prefix.isEmpty() ? "src-queue" : name, value(value));
-                case "declarations" -> keys.put(name, list(value, ClassicShovels::declaration));
+                    keys.put(
+                            prefix + "uri",
+                            value.isSimple() ? toJsonValue(value) : toJsonArray(value, ClassicShovels::toJsonValue));
+                case "queue" -> keys.put(prefix.isEmpty() ? "src-queue" : name, toJsonValue(value));
+                case "declarations" -> keys.put(name, toJsonArray(value, ClassicShovels::declaration));
                 case "publish_fields" ->
                     properties(value)
-                            .forEach((field, given) ->
-                                    keys.put(PUBLISH_FIELDS.getOrDefault(field, field), value(given)));
-                case "ack_mode" -> keys.put(name, quoted(value.word().replace('_', '-')));
+                            .forEach((field, fieldValue) ->
+                                    keys.put(PUBLISH_FIELDS.getOrDefault(field, field), toJsonValue(fieldValue)));
+                case "ack_mode" -> keys.put(name, toJsonString(value.word().replace('_', '-')));
                 case "reconnect_delay" ->
                     keys.put(
                             name,
                             value instanceof Digits
                                     ? String.valueOf((long) Math.ceil(Double.parseDouble(value.word())))
-                                    : value(value));
-                default -> keys.put(name, value(value));
+                                    : toJsonValue(value));
+                default -> keys.put(name, toJsonValue(value));
             }
         });
     }
@@ -66,25 +68,25 @@ final class ClassicShovels {
     private static String declaration(ErlangTerm term) {
         Map.Entry<String, ErlangTerm> method = property(term);
         Map<String, String> fields = term.isSimple() ? new LinkedHashMap<>() : values(method.getValue());
-        fields.put("method", quoted(method.getKey()));
-        return object(fields);
+        fields.put("method", toJsonString(method.getKey()));
+        return toJsonObject(fields);
     }
 
-    private static String value(ErlangTerm term) {
+    private static String toJsonValue(ErlangTerm term) {
         if (!term.isSimple()) {
-            return object(values(term));
+            return toJsonObject(values(term));
         }
         if (term instanceof Digits) {
             return new BigDecimal(term.word()).toString();
         }
         return term instanceof Atom && List.of("true", "false").contains(term.word())
                 ? term.word()
-                : quoted(term.word());
+                : toJsonString(term.word());
     }
 
     private static Map<String, String> values(ErlangTerm list) {
         Map<String, String> values = new LinkedHashMap<>();
-        properties(list).forEach((key, value) -> values.put(key, value(value)));
+        properties(list).forEach((key, value) -> values.put(key, toJsonValue(value)));
         return values;
     }
 
@@ -92,7 +94,7 @@ final class ClassicShovels {
         Map<String, ErlangTerm> properties = new LinkedHashMap<>();
         elements(list).stream()
                 .map(ClassicShovels::property)
-                .forEach(each -> properties.put(each.getKey(), each.getValue()));
+                .forEach(entry -> properties.put(entry.getKey(), entry.getValue()));
         return properties;
     }
 
@@ -116,17 +118,17 @@ final class ClassicShovels {
                 "shovels, their settings and their declarations should be lists in brackets");
     }
 
-    private static String list(ErlangTerm list, Function<ErlangTerm, String> element) {
-        return elements(list).stream().map(element).collect(Collectors.joining(",", "[", "]"));
+    private static String toJsonArray(ErlangTerm list, Function<ErlangTerm, String> converter) {
+        return elements(list).stream().map(converter).collect(Collectors.joining(",", "[", "]"));
     }
 
-    private static String object(Map<String, String> members) {
+    private static String toJsonObject(Map<String, String> members) {
         return members.entrySet().stream()
-                .map(each -> quoted(each.getKey()) + ":" + each.getValue())
+                .map(entry -> toJsonString(entry.getKey()) + ":" + entry.getValue())
                 .collect(Collectors.joining(",", "{", "}"));
     }
 
-    private static String quoted(String text) {
+    private static String toJsonString(String text) {
         return text.codePoints()
                 .mapToObj(each -> each < ' ' || each == '"' || each == '\\'
                         ? "\\u%04x".formatted(each)

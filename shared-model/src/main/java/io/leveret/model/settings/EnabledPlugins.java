@@ -13,9 +13,11 @@ public final class EnabledPlugins {
 
     /** Where a node with these variables looks for the file; null if it looks nowhere. */
     public static @Nullable Path file(Map<String, String> environment) {
-        String named = environment.getOrDefault("RABBITMQ_ENABLED_PLUGINS_FILE", "");
-        String folder = environment.getOrDefault(SettingFiles.FOLDER, "");
-        return !named.isBlank() ? Path.of(named) : folder.isBlank() ? null : Path.of(folder, "enabled_plugins");
+        String configuredPath = environment.getOrDefault("RABBITMQ_ENABLED_PLUGINS_FILE", "");
+        String directory = environment.getOrDefault(SettingFiles.DIRECTORY_VARIABLE, "");
+        return !configuredPath.isBlank()
+                ? Path.of(configuredPath)
+                : directory.isBlank() ? null : Path.of(directory, "enabled_plugins");
     }
 
     /**
@@ -24,22 +26,22 @@ public final class EnabledPlugins {
      * @throws InvalidSettingsException when it is unreadable or malformed
      */
     public static List<String> read(Path file) {
-        SettingsReport remarks = new SettingsReport();
-        List<String> plugins = read(file, remarks);
-        if (!remarks.faults().isEmpty()) {
-            throw new InvalidSettingsException(remarks.faults());
+        SettingsReport report = new SettingsReport();
+        List<String> plugins = read(file, report);
+        if (!report.errors().isEmpty()) {
+            throw new InvalidSettingsException(report.errors());
         }
         return plugins;
     }
 
-    static List<String> read(Path file, SettingsReport remarks) {
-        String text = SettingsText.read(file, remarks);
+    static List<String> read(Path file, SettingsReport report) {
+        String text = SettingsText.read(file, report);
         try {
             if (!text.isBlank() && ErlangTermReader.read(text) instanceof ErlangTerm.Sequence list) {
                 return list.elements().stream().map(ErlangTerm::word).toList();
             }
         } catch (TermSyntaxException e) {
-            remarks.faults().add(file.getFileName() + ":" + e.line() + " " + e.getMessage());
+            report.errors().add(file.getFileName() + ":" + e.line() + " " + e.getMessage());
         }
         return List.of();
     }

@@ -22,99 +22,102 @@ final class EnvFile {
     private static final String EXPANSION = VARIABLE + "|" + HOSTNAME;
 
     /** The pieces of a value: quoted text, an escaped character, an expansion, or text that means nothing to a shell. */
-    private static final Pattern PIECE =
+    private static final Pattern TOKEN =
             Pattern.compile("'[^']*'|\"(?:[^\"\\\\]++|\\\\.)*+\"|\\\\.|" + EXPANSION + "|[^\\s'\"\\\\$`;&|<>()~]+");
 
-    private static final Pattern QUOTED_PIECE = Pattern.compile("\\\\[$`\"\\\\]?|" + EXPANSION + "|[^\\\\$`]+");
+    private static final Pattern QUOTED_TOKEN = Pattern.compile("\\\\[$`\"\\\\]?|" + EXPANSION + "|[^\\\\$`]+");
 
-    private final Map<String, String> shell;
+    private final Map<String, String> shellVariables;
     private final Map<String, String> assigned = new HashMap<>();
-    private final Set<String> known = Catalogue.ofVariables().all().keySet();
+    private final Set<String> knownVariables = Catalogue.ofVariables().all().keySet();
     private final String host;
-    private final SettingsReport remarks;
+    private final SettingsReport report;
 
-    private EnvFile(Map<String, String> environment, String host, SettingsReport remarks) {
-        this.shell = new HashMap<>(environment);
+    private EnvFile(Map<String, String> environment, String host, SettingsReport report) {
+        this.shellVariables = new HashMap<>(environment);
         this.host = host;
-        this.remarks = remarks;
-        shell.putIfAbsent("HOSTNAME", host);
+        this.report = report;
+        shellVariables.putIfAbsent("HOSTNAME", host);
     }
 
     /** The environment with the variables of the file. The environment wins. */
-    static Map<String, String> addTo(Map<String, String> environment, String host, SettingsReport remarks) {
-        String named = environment.getOrDefault("RABBITMQ_CONF_ENV_FILE", "");
-        String folder = environment.getOrDefault(SettingFiles.FOLDER, "");
-        Path file = named.isBlank() ? Path.of(folder, "rabbitmq-env.conf") : Path.of(named);
-        if ((named.isBlank() && folder.isBlank()) || !Files.isRegularFile(file)) {
+    static Map<String, String> addTo(Map<String, String> environment, String host, SettingsReport report) {
+        String configuredPath = environment.getOrDefault("RABBITMQ_CONF_ENV_FILE", "");
+        String directory = environment.getOrDefault(SettingFiles.DIRECTORY_VARIABLE, "");
+        Path file = configuredPath.isBlank() ? Path.of(directory, "rabbitmq-env.conf") : Path.of(configuredPath);
+        if ((configuredPath.isBlank() && directory.isBlank()) || !Files.isRegularFile(file)) {
             return environment;
         }
-        EnvFile reader = new EnvFile(environment, host, remarks);
-        List<String> lines = SettingsText.read(file, remarks).lines().toList();
+        EnvFile reader = new EnvFile(environment, host, report);
+        List<String> lines = SettingsText.read(file, report).lines().toList();
         for (int i = 0; i < lines.size(); i++) {
-            reader.read(file.getFileName() + ":" + (i + 1), lines.get(i).strip());
+            reader.readLine(file.getFileName() + ":" + (i + 1), lines.get(i).strip());
         }
-        Map<String, String> all = new HashMap<>(environment);
-        reader.assigned.forEach((name, value) -> all.merge(name, value, (own, other) -> own.isBlank() ? other : own));
-        return all;
+        Map<String, String> merged = new HashMap<>(environment);
+        reader.assigned.forEach((name, value) -> merged.merge(
+                name,
+                value,
+                (environmentValue, fileValue) -> environmentValue.isBlank() ? fileValue : environmentValue));
+        return merged;
     }
 
-    private void read(String place, String line) {
+    private void readLine(String location, String line) {
         if (line.isEmpty() || line.startsWith("#") || line.matches("export( +\\w+)+")) {
             return;
         }
         if (line.startsWith("ulimit ")) {
-            remarks.withoutEffect(
-                    new Setting(place, "ulimit", ""), "set the limits on the service or container instead");
+            report.addIgnored(
+                    new Setting(location, "ulimit", ""), "set the limits on the service or container instead");
             return;
         }
         Matcher assignment = ASSIGNMENT.matcher(line);
         StringBuilder value = new StringBuilder();
         if (!assignment.matches() || !expand(assignment.group(2), false, value)) {
-            remarks.faults()
+            report.errors()
                     .add(
-                            place
+                            location
                                     + " unsupported shell syntax. Write NAME=value; the value may have quotes, $NAME and $(hostname)");
             return;
         }
         String name = assignment.group(1);
-        shell.put(name, value.toString());
-        String full = name.startsWith(PREFIX) ? name : PREFIX + name;
-        if (known.contains(full) || known.contains(full.replaceFirst("_FILE$", ""))) {
-            assigned.put(full, value.toString());
+        shellVariables.put(name, value.toString());
+        String prefixedName = name.startsWith(PREFIX) ? name : PREFIX + name;
+        if (knownVariables.contains(prefixedName) || knownVariables.contains(prefixedName.replaceFirst("_FILE$", ""))) {
+            assigned.put(prefixedName, value.toString());
         } else {
-            remarks.withoutEffect(new Setting(place, name, ""), "only later lines of the file can use it");
+            report.addIgnored(new Setting(location, name, ""), "only later lines of the file can use it");
         }
     }
 
     /** @return false when the text needs a shell */
     private boolean expand(String text, boolean isQuoted, StringBuilder value) {
-        Matcher next = (isQuoted ? QUOTED_PIECE : PIECE).matcher(text);
-        int at = 0;
-        while (next.region(at, text.length()).lookingAt()) {
-            String piece = next.group();
-            at = next.end();
-            if (piece.startsWith("\"")) {
-                if (!expand(piece.substring(1, piece.length() - 1), true, value)) {
+        Matcher matcher = (isQuoted ? QUOTED_TOKEN : TOKEN).matcher(text);
+        int position = 0;
+        while (matcher.region(position, text.length()).lookingAt()) {
+            String token = matcher.group();
+            position = matcher.end();
+            if (token.startsWith("\"")) {
+                if (!expand(token.substring(1, token.length() - 1), true, value)) {
                     return false;
                 }
-            } else if (piece.startsWith("'") && !isQuoted) {
-                value.append(piece, 1, piece.length() - 1);
+            } else if (token.startsWith("'") && !isQuoted) {
+                value.append(token, 1, token.length() - 1);
             } else {
-                value.append(meaning(piece));
+                value.append(evaluate(token));
             }
         }
-        return text.substring(at).matches("(\\s+#.*)?");
+        return text.substring(position).matches("(\\s+#.*)?");
     }
 
-    private String meaning(String piece) {
-        if (HOSTNAME.matcher(piece).matches()) {
-            return piece.contains("-s") ? host.replaceFirst("\\..*", "") : host;
+    private String evaluate(String token) {
+        if (HOSTNAME.matcher(token).matches()) {
+            return token.contains("-s") ? host.replaceFirst("\\..*", "") : host;
         }
-        if (VARIABLE.matcher(piece).matches()) {
-            String[] parts = piece.replaceAll("[${}]", "").split(":-", 2);
-            String value = shell.getOrDefault(parts[0], "");
+        if (VARIABLE.matcher(token).matches()) {
+            String[] parts = token.replaceAll("[${}]", "").split(":-", 2);
+            String value = shellVariables.getOrDefault(parts[0], "");
             return value.isEmpty() && parts.length > 1 ? parts[1] : value;
         }
-        return piece.startsWith("\\") ? piece.substring(piece.length() - 1) : piece;
+        return token.startsWith("\\") ? token.substring(token.length() - 1) : token;
     }
 }

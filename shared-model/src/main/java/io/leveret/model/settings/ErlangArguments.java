@@ -9,31 +9,33 @@ final class ErlangArguments {
 
     private ErlangArguments() {}
 
-    /** @param given a variable with such arguments */
-    static void read(Setting given, SettingMap into, Map<String, String> variables, SettingsReport remarks) {
-        for (String group : BEFORE_FLAG.split(given.value().strip(), -1)) {
-            String[] words = group.split("\\s+", -1);
-            if (words[0].equals("-setcookie") && words.length == 2) {
-                variables.putIfAbsent("LEVERET_SECRET", Cookie.secret(words[1]));
-            } else if (words[0].equals("-proto_dist") && group.contains("_tls")) {
-                remarks.wantsClusterTls(new Setting(given.place(), words[0], ""));
-            } else if (words[0].startsWith("-rabbit") || words[0].equals("-kernel")) {
-                for (int i = 1; i < words.length; i += 2) {
-                    Setting setting = new Setting(given.place(), words[i], i + 1 < words.length ? words[i + 1] : "");
-                    add(words[0].substring(1), setting, into, remarks);
+    /** @param argumentsVariable a variable with such arguments */
+    static void read(
+            Setting argumentsVariable, SettingMap target, Map<String, String> variables, SettingsReport report) {
+        for (String group : BEFORE_FLAG.split(argumentsVariable.value().strip(), -1)) {
+            String[] tokens = group.split("\\s+", -1);
+            if (tokens[0].equals("-setcookie") && tokens.length == 2) {
+                variables.putIfAbsent("LEVERET_SECRET", Cookie.secret(tokens[1]));
+            } else if (tokens[0].equals("-proto_dist") && group.contains("_tls")) {
+                report.recordClusterTlsRequest(new Setting(argumentsVariable.location(), tokens[0], ""));
+            } else if (tokens[0].startsWith("-rabbit") || tokens[0].equals("-kernel")) {
+                for (int i = 1; i < tokens.length; i += 2) {
+                    Setting setting = new Setting(
+                            argumentsVariable.location(), tokens[i], i + 1 < tokens.length ? tokens[i + 1] : "");
+                    add(tokens[0].substring(1), setting, target, report);
                 }
             } else {
-                remarks.withoutEffect(new Setting(given.place(), words[0], ""), "there is no Erlang");
+                report.addIgnored(new Setting(argumentsVariable.location(), tokens[0], ""), "there is no Erlang");
             }
         }
     }
 
-    private static void add(String application, Setting setting, SettingMap into, SettingsReport remarks) {
+    private static void add(String application, Setting setting, SettingMap target, SettingsReport report) {
         String term = "[{" + application + ",[{" + setting.key() + "," + setting.value() + "}]}].";
         try {
-            ClassicFormat.read(setting.place(), ErlangTermReader.read(term), into, remarks.faults());
+            ClassicFormat.read(setting.location(), ErlangTermReader.read(term), target, report.errors());
         } catch (ErlangTermReader.TermSyntaxException e) {
-            remarks.fault(setting, "its value is not an Erlang term without spaces. Write it into rabbitmq.conf");
+            report.addError(setting, "its value is not an Erlang term without spaces. Write it into rabbitmq.conf");
         }
     }
 }

@@ -44,16 +44,16 @@ public sealed interface ErlangTerm {
         } else if (this instanceof Sequence list) {
             return source("[", list.elements(), "]");
         } else if (this instanceof Text text) {
-            return text.isBinary() ? "<<" + quoted("\"") + ">>" : quoted("\"");
+            return text.isBinary() ? "<<" + quoteWith("\"") + ">>" : quoteWith("\"");
         }
-        return this instanceof Digits || word().matches("[a-z]\\w*") ? word() : quoted("'");
+        return this instanceof Digits || word().matches("[a-z]\\w*") ? word() : quoteWith("'");
     }
 
     private static String source(String open, List<ErlangTerm> elements, String close) {
         return elements.stream().map(ErlangTerm::source).collect(Collectors.joining(",", open, close));
     }
 
-    private String quoted(String quote) {
+    private String quoteWith(String quote) {
         return quote + word().replace("\\", "\\\\").replace(quote, "\\" + quote).replace("\n", "\\n") + quote;
     }
 

@@ -5,11 +5,11 @@ import java.util.List;
 
 /** Parses one term of Erlang that ends with a full stop, as {@code rabbitmq.config} has it. */
 final class ErlangTermReader {
-    private static final int DEPTH_MAX = 50;
+    private static final int MAX_DEPTH = 50;
     private static final String DELIMITERS = "[]{}(),<>\"'%=";
 
     private final String text;
-    private int at;
+    private int position;
     private int line = 1;
 
     private ErlangTermReader(String text) {
@@ -34,189 +34,192 @@ final class ErlangTermReader {
 
     static ErlangTerm read(String text) throws TermSyntaxException {
         ErlangTermReader reader = new ErlangTermReader(text.replace("\uFEFF", ""));
-        ErlangTerm term = reader.term(0);
+        ErlangTerm term = reader.parseTerm(0);
         reader.expect('.');
-        reader.skipSpace();
-        if (reader.at < reader.text.length()) {
-            throw reader.fault("unexpected text after the final full stop");
+        reader.skipWhitespace();
+        if (reader.position < reader.text.length()) {
+            throw reader.syntaxError("unexpected text after the final full stop");
         }
         return term;
     }
 
-    private ErlangTerm term(int depth) throws TermSyntaxException {
-        skipSpace();
-        if (depth > DEPTH_MAX) {
-            throw fault("lists and tuples are nested more than " + DEPTH_MAX + " deep");
+    private ErlangTerm parseTerm(int depth) throws TermSyntaxException {
+        skipWhitespace();
+        if (depth > MAX_DEPTH) {
+            throw syntaxError("lists and tuples are nested more than " + MAX_DEPTH + " deep");
         }
-        int from = line;
+        int startLine = line;
         switch (peek()) {
             case '[' -> {
-                at++;
-                return new ErlangTerm.Sequence(elements(']', depth));
+                position++;
+                return new ErlangTerm.Sequence(parseElements(']', depth));
             }
             case '{' -> {
-                at++;
-                return new ErlangTerm.Tuple(elements('}', depth), from);
+                position++;
+                return new ErlangTerm.Tuple(parseElements('}', depth), startLine);
             }
             case '"' -> {
-                return new ErlangTerm.Text(string());
+                return new ErlangTerm.Text(parseString());
             }
             case '#' -> {
-                at++;
-                return map(depth);
+                position++;
+                return parseMap(depth);
             }
             case '\'' -> {
-                return new ErlangTerm.Atom(quoted('\''));
+                return new ErlangTerm.Atom(parseQuoted('\''));
             }
             case '<' -> {
-                return binary();
+                return parseBinary();
             }
             default -> {
-                return word();
+                return parseAtomOrNumber();
             }
         }
     }
 
-    private List<ErlangTerm> elements(char end, int depth) throws TermSyntaxException {
+    private List<ErlangTerm> parseElements(char end, int depth) throws TermSyntaxException {
         List<ErlangTerm> elements = new ArrayList<>();
-        skipSpace();
+        skipWhitespace();
         while (peek() != end) {
             if (!elements.isEmpty()) {
                 expect(',');
             }
-            elements.add(term(depth + 1));
-            skipSpace();
+            elements.add(parseTerm(depth + 1));
+            skipWhitespace();
             if (peek() != end && peek() != ',') {
-                throw fault("a comma or '" + end + "' is missing");
+                throw syntaxError("a comma or '" + end + "' is missing");
             }
         }
-        at++;
+        position++;
         return List.copyOf(elements);
     }
 
-    private ErlangTerm binary() throws TermSyntaxException {
+    private ErlangTerm parseBinary() throws TermSyntaxException {
         expect('<');
         expect('<');
-        skipSpace();
-        String value = string();
-        if (text.startsWith("/utf8", at)) {
-            at += "/utf8".length();
+        skipWhitespace();
+        String value = parseString();
+        if (text.startsWith("/utf8", position)) {
+            position += "/utf8".length();
         }
         expect('>');
         expect('>');
         return new ErlangTerm.Text(value, true);
     }
 
-    private ErlangTerm map(int depth) throws TermSyntaxException {
+    private ErlangTerm parseMap(int depth) throws TermSyntaxException {
         List<ErlangTerm> pairs = new ArrayList<>();
         expect('{');
-        skipSpace();
+        skipWhitespace();
         while (peek() != '}') {
             if (!pairs.isEmpty()) {
                 expect(',');
             }
-            ErlangTerm key = term(depth + 1);
-            int from = line;
+            ErlangTerm key = parseTerm(depth + 1);
+            int startLine = line;
             expect('=');
             expect('>');
-            pairs.add(new ErlangTerm.Tuple(List.of(key, term(depth + 1)), from));
-            skipSpace();
+            pairs.add(new ErlangTerm.Tuple(List.of(key, parseTerm(depth + 1)), startLine));
+            skipWhitespace();
         }
-        at++;
+        position++;
         return new ErlangTerm.Sequence(List.copyOf(pairs));
     }
 
     /** Adjacent strings are one. */
-    private String string() throws TermSyntaxException {
+    private String parseString() throws TermSyntaxException {
         StringBuilder value = new StringBuilder();
         while (peek() == '"') {
-            value.append(quoted('"'));
-            skipSpace();
+            value.append(parseQuoted('"'));
+            skipWhitespace();
         }
         return value.toString();
     }
 
-    private String quoted(char quote) throws TermSyntaxException {
+    private String parseQuoted(char quote) throws TermSyntaxException {
         StringBuilder value = new StringBuilder();
-        at++;
+        position++;
         while (peek() != quote) {
-            char each = next();
-            value.append(each == '\\' ? escaped(next()) : each);
+            char character = next();
+            value.append(character == '\\' ? unescape(next()) : character);
         }
-        at++;
+        position++;
         return value.toString();
     }
 
-    private static char escaped(char letter) {
-        return switch (letter) {
+    private static char unescape(char character) {
+        return switch (character) {
             case 'n' -> '\n';
             case 't' -> '\t';
             case 'r' -> '\r';
             case 's' -> ' ';
-            default -> letter;
+            default -> character;
         };
     }
 
-    private ErlangTerm word() throws TermSyntaxException {
-        int from = at;
-        while (at < text.length() && !isEnd(text.charAt(at))) {
-            at++;
+    private ErlangTerm parseAtomOrNumber() throws TermSyntaxException {
+        int start = position;
+        while (position < text.length() && !isTokenEnd(text.charAt(position))) {
+            position++;
         }
-        String word = text.substring(from, at);
-        if (word.isEmpty()) {
-            throw fault("'" + peek() + "' is not expected here");
+        String token = text.substring(start, position);
+        if (token.isEmpty()) {
+            throw syntaxError("'" + peek() + "' is not expected here");
         }
-        return Character.isDigit(word.charAt(word.length() - 1))
-                        && word.matches("[+-]?[0-9]+(\\.[0-9]+)?(e[+-]?[0-9]+)?")
-                ? new ErlangTerm.Digits(word)
-                : new ErlangTerm.Atom(word);
+        return Character.isDigit(token.charAt(token.length() - 1))
+                        && token.matches("[+-]?[0-9]+(\\.[0-9]+)?(e[+-]?[0-9]+)?")
+                ? new ErlangTerm.Digits(token)
+                : new ErlangTerm.Atom(token);
     }
 
     /** A full stop ends a word, unless a digit follows it, as in a number. */
-    private boolean isEnd(char each) {
-        boolean isInNumber = each == '.' && at + 1 < text.length() && Character.isDigit(text.charAt(at + 1));
-        return Character.isWhitespace(each) || DELIMITERS.indexOf(each) >= 0 || (each == '.' && !isInNumber);
+    private boolean isTokenEnd(char character) {
+        boolean isInNumber =
+                character == '.' && position + 1 < text.length() && Character.isDigit(text.charAt(position + 1));
+        return Character.isWhitespace(character)
+                || DELIMITERS.indexOf(character) >= 0
+                || (character == '.' && !isInNumber);
     }
 
-    private void expect(char wanted) throws TermSyntaxException {
-        skipSpace();
-        if (peek() != wanted) {
-            throw fault("'" + wanted + "' is missing before '" + peek() + "'");
+    private void expect(char expected) throws TermSyntaxException {
+        skipWhitespace();
+        if (peek() != expected) {
+            throw syntaxError("'" + expected + "' is missing before '" + peek() + "'");
         }
-        at++;
+        position++;
     }
 
     private char peek() throws TermSyntaxException {
-        if (at >= text.length()) {
-            throw fault("unexpected end of file");
+        if (position >= text.length()) {
+            throw syntaxError("unexpected end of file");
         }
-        return text.charAt(at);
+        return text.charAt(position);
     }
 
     private char next() throws TermSyntaxException {
-        char each = peek();
-        at++;
-        if (each == '\n') {
+        char character = peek();
+        position++;
+        if (character == '\n') {
             line++;
         }
-        return each;
+        return character;
     }
 
     /** Skips white space and comments, which begin with a percent sign. */
-    private void skipSpace() {
+    private void skipWhitespace() {
         boolean isComment = false;
-        while (at < text.length()) {
-            char each = text.charAt(at);
-            isComment = (isComment || each == '%') && each != '\n';
-            if (!isComment && !Character.isWhitespace(each)) {
+        while (position < text.length()) {
+            char character = text.charAt(position);
+            isComment = (isComment || character == '%') && character != '\n';
+            if (!isComment && !Character.isWhitespace(character)) {
                 return;
             }
-            line += each == '\n' ? 1 : 0;
-            at++;
+            line += character == '\n' ? 1 : 0;
+            position++;
         }
     }
 
-    private TermSyntaxException fault(String reason) {
+    private TermSyntaxException syntaxError(String reason) {
         return new TermSyntaxException(line, reason);
     }
 }

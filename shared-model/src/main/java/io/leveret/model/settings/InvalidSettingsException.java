@@ -6,7 +6,7 @@ import java.util.List;
 public final class InvalidSettingsException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    public InvalidSettingsException(List<String> faults) {
-        super(String.join("; ", faults));
+    public InvalidSettingsException(List<String> errors) {
+        super(String.join("; ", errors));
     }
 }

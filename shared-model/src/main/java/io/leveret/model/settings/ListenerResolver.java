@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * together, and from defaults of RabbitMQ 3.13.7 that Leveret's own variables do not have.
  */
 final class ListenerResolver {
-    private static final String VERIFY = "LEVERET_TLS_VERIFY_PEER";
-    private static final String NEED = "LEVERET_TLS_FAIL_IF_NO_PEER_CERT";
+    private static final String VERIFY_PEER = "LEVERET_TLS_VERIFY_PEER";
+    private static final String REQUIRE_PEER_CERT = "LEVERET_TLS_FAIL_IF_NO_PEER_CERT";
     private static final String ADMIN_VERIFY = "LEVERET_ADMIN_TLS_VERIFY_PEER";
     private static final String ADMIN_CERTIFICATE = "LEVERET_ADMIN_TLS_CERTIFICATE";
     private static final String METRICS_BIND = "LEVERET_METRICS_BIND";
@@ -26,32 +26,32 @@ final class ListenerResolver {
     private final Map<String, String> environment;
     private final SettingMap settings;
     private final Map<String, String> variables;
-    private final SettingsReport remarks;
+    private final SettingsReport report;
 
     /** @param environment its variables of Leveret will win over {@code variables} */
     ListenerResolver(
             Map<String, String> environment,
             SettingMap settings,
             Map<String, String> variables,
-            SettingsReport remarks) {
+            SettingsReport report) {
         this.environment = environment;
         this.settings = settings;
         this.variables = variables;
-        this.remarks = remarks;
+        this.report = report;
     }
 
     /** Before the translation. RabbitMQ's three management listeners feed one port, so the keys of that port must win. */
     void preferServedAdminPort() {
-        Setting served = settings.get(HTTPS_PORT);
-        for (Setting each : settings.all()) {
-            if (!settings.has(HTTPS_PORT) && each.key().matches("management\\.(tcp|listener)\\.port")) {
-                served = each;
+        Setting servedPort = settings.get(HTTPS_PORT);
+        for (Setting setting : settings.all()) {
+            if (!settings.has(HTTPS_PORT) && setting.key().matches("management\\.(tcp|listener)\\.port")) {
+                servedPort = setting;
             }
         }
-        if (served != null) {
-            String section = served.key().replaceFirst("port$", "");
+        if (servedPort != null) {
+            String section = servedPort.key().replaceFirst("port$", "");
             settings.all().stream()
-                    .filter(each -> each.key().startsWith(section))
+                    .filter(setting -> setting.key().startsWith(section))
                     .forEach(settings::put);
         }
     }
@@ -59,43 +59,43 @@ final class ListenerResolver {
     /** Before the translation. Web STOMP shares some keys of STOMP. */
     void dropKeysOfDisabledPlugins() {
         if (!isEnabled(Plugins.WEB_STOMP)) {
-            drop("web_stomp", Plugins.WEB_STOMP);
+            dropSection("web_stomp", Plugins.WEB_STOMP);
             if (!isEnabled(Plugins.STOMP)) {
-                drop("stomp", Plugins.STOMP);
+                dropSection("stomp", Plugins.STOMP);
             }
         }
     }
 
     private boolean isEnabled(String plugin) {
-        return effective(Objects.requireNonNull(Plugins.OPTIONAL.get(plugin)), "")
+        return effectiveValue(Objects.requireNonNull(Plugins.OPTIONAL.get(plugin)), "")
                 .strip()
                 .equals(TRUE);
     }
 
-    private void drop(String section, String plugin) {
+    private void dropSection(String section, String plugin) {
         settings.all().stream()
-                .filter(each -> each.key().startsWith(section + "."))
-                .forEach(each -> remarks.withoutEffect(each, "the plugin " + plugin + " is not enabled"));
+                .filter(setting -> setting.key().startsWith(section + "."))
+                .forEach(setting -> report.addIgnored(setting, "the plugin " + plugin + " is not enabled"));
         settings.clear(section);
     }
 
     /** After the translation of the single keys. */
-    void complete() {
-        if (is("listeners.tcp", NONE)) {
+    void resolve() {
+        if (hasValue("listeners.tcp", NONE)) {
             variables.put("LEVERET_AMQP_PORT", NONE);
         }
-        stomp();
-        amqpTls();
-        adminTls();
-        metrics();
-        warnOfWiderMetricsPort();
+        resolveStomp();
+        resolveAmqpTls();
+        resolveAdminTls();
+        resolveMetrics();
+        warnIfMetricsPortExposed();
     }
 
-    private void stomp() {
-        if (is("stomp.listeners.tcp", NONE)) {
+    private void resolveStomp() {
+        if (hasValue("stomp.listeners.tcp", NONE)) {
             variables.put("LEVERET_STOMP_PORT", NONE);
         }
-        if (is("stomp.listeners.ssl", NONE)) {
+        if (hasValue("stomp.listeners.ssl", NONE)) {
             variables.put(STOMP_TLS_PORT, NONE);
         }
         if (TRUE.equals(variables.get("LEVERET_WEB_STOMP_TLS_VERIFY_PEER"))) {
@@ -104,84 +104,85 @@ final class ListenerResolver {
     }
 
     /** A node opens its port with TLS when it has a certificate. RabbitMQ needs a listener, too. */
-    private void amqpTls() {
-        boolean isClosed = !variables.containsKey("LEVERET_TLS_PORT") || is("listeners.ssl", NONE);
+    private void resolveAmqpTls() {
+        boolean isClosed = !variables.containsKey("LEVERET_TLS_PORT") || hasValue("listeners.ssl", NONE);
         if (isClosed && variables.containsKey("LEVERET_TLS_CERTIFICATE")) {
             variables.put("LEVERET_TLS_PORT", NONE); // the certificate may be for STOMP alone
         }
         if (isClosed
                 && !(isEnabled(Plugins.STOMP)
-                        && !effective(STOMP_TLS_PORT, NONE).equals(NONE))) {
+                        && !effectiveValue(STOMP_TLS_PORT, NONE).equals(NONE))) {
             settings.all().stream()
-                    .filter(each -> each.key().matches("ssl_options\\.(certfile|verify)"))
-                    .forEach(each -> remarks.withoutEffect(each, "no port has TLS without listeners.ssl"));
+                    .filter(setting -> setting.key().matches("ssl_options\\.(certfile|verify)"))
+                    .forEach(setting -> report.addIgnored(setting, "no port has TLS without listeners.ssl"));
             variables.keySet().removeIf(each -> each.matches("[A-Z]+_TLS_.*"));
-        } else if (!TRUE.equals(variables.get(VERIFY))) {
+        } else if (!TRUE.equals(variables.get(VERIFY_PEER))) {
             variables.remove("LEVERET_TLS_CA"); // it checks clients only
-            variables.remove(NEED);
-        } else if (own(VERIFY) == null) {
-            variables.putIfAbsent(NEED, TRUE);
+            variables.remove(REQUIRE_PEER_CERT);
+        } else if (fromEnvironment(VERIFY_PEER) == null) {
+            variables.putIfAbsent(REQUIRE_PEER_CERT, TRUE);
             // Without EXTERNAL, a certificate does not replace the password.
             variables.putIfAbsent("LEVERET_AUTH_MECHANISMS", "PLAIN,AMQPLAIN");
         }
     }
 
     /** The admin has one port, which speaks HTTPS when it has a certificate. */
-    private void adminTls() {
+    private void resolveAdminTls() {
         Setting port = settings.get(HTTPS_PORT);
-        Setting legacy = settings.get("management.listener.ssl");
-        boolean hasCertificate = variables.containsKey(ADMIN_CERTIFICATE) || own(ADMIN_CERTIFICATE) != null;
+        Setting legacySsl = settings.get("management.listener.ssl");
+        boolean hasCertificate = variables.containsKey(ADMIN_CERTIFICATE) || fromEnvironment(ADMIN_CERTIFICATE) != null;
         if (port != null) {
             if (!hasCertificate) {
-                remarks.fault(port, "HTTPS needs management.ssl.certfile and management.ssl.keyfile");
+                report.addError(port, "HTTPS needs management.ssl.certfile and management.ssl.keyfile");
             } else if (variables.put("LEVERET_ADMIN_PORT", port.value()) != null) {
-                remarks.missing(port, "the admin has one port, so the one without TLS stays closed");
+                report.addUnsupported(port, "the admin has one port, so the one without TLS stays closed");
             }
-        } else if (legacy != null && !legacy.value().equals(TRUE)) {
+        } else if (legacySsl != null && !legacySsl.value().equals(TRUE)) {
             variables.remove(ADMIN_CERTIFICATE);
-        } else if (legacy != null && !hasCertificate) {
-            remarks.fault(legacy, "HTTPS needs management.listener.ssl_opts.certfile and keyfile");
+        } else if (legacySsl != null && !hasCertificate) {
+            report.addError(legacySsl, "HTTPS needs management.listener.ssl_opts.certfile and keyfile");
         }
-        if (TRUE.equals(variables.get(ADMIN_VERIFY)) && own(ADMIN_VERIFY) == null) {
+        if (TRUE.equals(variables.get(ADMIN_VERIFY)) && fromEnvironment(ADMIN_VERIFY) == null) {
             variables.putIfAbsent("LEVERET_ADMIN_TLS_FAIL_IF_NO_PEER_CERT", TRUE);
         }
     }
 
     /** Each key names the address of one port, but {@code LEVERET_METRICS_BIND} that of both. */
-    private void metrics() {
-        if (is("prometheus.tcp.listener", NONE)) {
+    private void resolveMetrics() {
+        if (hasValue("prometheus.tcp.listener", NONE)) {
             variables.put("LEVERET_METRICS_PORT", NONE);
         }
-        if (is("prometheus.ssl.verify", "verify_peer")) {
+        if (hasValue("prometheus.ssl.verify", "verify_peer")) {
             variables.putIfAbsent("LEVERET_METRICS_TLS_FAIL_IF_NO_PEER_CERT", TRUE);
         }
-        if (own(METRICS_BIND) != null) {
+        if (fromEnvironment(METRICS_BIND) != null) {
             variables.remove(METRICS_TLS_BIND);
         } else if (variables.containsKey(METRICS_BIND) && settings.has("prometheus.ssl.port")) {
-            String usual = own("LEVERET_BIND");
-            variables.putIfAbsent(METRICS_TLS_BIND, usual == null ? "0.0.0.0" : usual);
+            String defaultBind = fromEnvironment("LEVERET_BIND");
+            variables.putIfAbsent(METRICS_TLS_BIND, defaultBind == null ? "0.0.0.0" : defaultBind);
         }
     }
 
     /** Somebody who binds one metrics port to an address hardly expects the other one on all addresses. */
-    private void warnOfWiderMetricsPort() {
-        if (own(METRICS_BIND) != null || !isWildcard(effective("LEVERET_BIND", "0.0.0.0"))) {
+    private void warnIfMetricsPortExposed() {
+        if (fromEnvironment(METRICS_BIND) != null || !isWildcard(effectiveValue("LEVERET_BIND", "0.0.0.0"))) {
             return;
         }
-        boolean isTlsOpen = !effective("LEVERET_METRICS_TLS_PORT", NONE).equals(NONE);
-        String plainPort = effective("LEVERET_METRICS_PORT", isTlsOpen ? NONE : "15692");
-        if (settings.has("prometheus.ssl.port") && isTlsOpen && own(METRICS_TLS_BIND) == null) {
-            warnIfOnly("prometheus.tcp.ip", "prometheus.ssl.ip", "HTTPS");
+        boolean isTlsOpen = !effectiveValue("LEVERET_METRICS_TLS_PORT", NONE).equals(NONE);
+        String plainPort = effectiveValue("LEVERET_METRICS_PORT", isTlsOpen ? NONE : "15692");
+        if (settings.has("prometheus.ssl.port") && isTlsOpen && fromEnvironment(METRICS_TLS_BIND) == null) {
+            warnIfOtherPortUnbound("prometheus.tcp.ip", "prometheus.ssl.ip", "HTTPS");
         }
         if (!plainPort.equals(NONE)) {
-            warnIfOnly("prometheus.ssl.ip", "prometheus.tcp.ip", "HTTP");
+            warnIfOtherPortUnbound("prometheus.ssl.ip", "prometheus.tcp.ip", "HTTP");
         }
     }
 
-    private void warnIfOnly(String key, String other, String protocol) {
+    private void warnIfOtherPortUnbound(String key, String otherKey, String protocol) {
         Setting address = settings.get(key);
-        if (address != null && !isWildcard(address.value()) && !settings.has(other)) {
-            remarks.warn(address, "the " + protocol + " metrics port is open on all addresses. Set " + other + ", too");
+        if (address != null && !isWildcard(address.value()) && !settings.has(otherKey)) {
+            report.warn(
+                    address, "the " + protocol + " metrics port is open on all addresses. Set " + otherKey + ", too");
         }
     }
 
@@ -189,28 +190,28 @@ final class ListenerResolver {
         return address.matches("[0.:]+");
     }
 
-    private String effective(String variable, String otherwise) {
-        String value = own(variable);
-        return value == null ? variables.getOrDefault(variable, otherwise) : value;
+    private String effectiveValue(String variable, String defaultValue) {
+        String value = fromEnvironment(variable);
+        return value == null ? variables.getOrDefault(variable, defaultValue) : value;
     }
 
     /** The metrics need no login, and in RabbitMQ only their plugin opens the port. */
-    void warnOfMetricsWithout(List<String> plugins, String file) {
-        boolean isChosen = Stream.of("LEVERET_METRICS_PORT", "LEVERET_METRICS_TLS_PORT", METRICS_BIND)
-                .anyMatch(each -> variables.containsKey(each) || own(each) != null);
-        if (!isChosen && !plugins.contains("rabbitmq_prometheus")) {
-            remarks.warnings()
+    void warnIfMetricsPluginMissing(List<String> plugins, String file) {
+        boolean isConfigured = Stream.of("LEVERET_METRICS_PORT", "LEVERET_METRICS_TLS_PORT", METRICS_BIND)
+                .anyMatch(each -> variables.containsKey(each) || fromEnvironment(each) != null);
+        if (!isConfigured && !plugins.contains("rabbitmq_prometheus")) {
+            report.warnings()
                     .add(file + ": rabbitmq_prometheus is not listed, but port 15692 serves metrics without a login."
                             + " To close it, set prometheus.tcp.listener = none");
         }
     }
 
-    private boolean is(String key, String value) {
+    private boolean hasValue(String key, String value) {
         Setting setting = settings.get(key);
         return setting != null && setting.value().equals(value);
     }
 
-    private @Nullable String own(String variable) {
+    private @Nullable String fromEnvironment(String variable) {
         String value = environment.get(variable);
         return value == null || value.isBlank() ? null : value;
     }

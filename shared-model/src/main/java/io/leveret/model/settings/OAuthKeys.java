@@ -21,9 +21,10 @@ final class OAuthKeys {
     private static final String KEY_CONFIG = PREFIX + "key_config";
     private static final String SIGNING_KEYS = PREFIX + "signing_keys.";
     /** What {@code key_config} holds, besides the TLS options. */
-    private static final List<String> OF_KEYS = List.of("signing_keys", "default_key", "jwks_url", "algorithms");
+    private static final List<String> KEY_CONFIG_KEYS =
+            List.of("signing_keys", "default_key", "jwks_url", "algorithms");
 
-    private static final Pattern NAMED = Pattern.compile("auth_oauth2\\.\\w+\\.(.+?)\\.(https\\.)?(\\w+)");
+    private static final Pattern NAMED_ENTRY_KEY = Pattern.compile("auth_oauth2\\.\\w+\\.(.+?)\\.(https\\.)?(\\w+)");
 
     private final Map<String, TermNode> byVariable = new LinkedHashMap<>();
 
@@ -35,55 +36,55 @@ final class OAuthKeys {
             return children.computeIfAbsent(name, key -> new TermNode());
         }
 
-        ErlangTerm term() {
-            List<ErlangTerm> all = new ArrayList<>(pairs);
-            children.forEach((name, child) -> all.add(pair(new Text(name), child.term())));
-            return new Sequence(all);
+        ErlangTerm toTerm() {
+            List<ErlangTerm> elements = new ArrayList<>(pairs);
+            children.forEach((name, child) -> elements.add(pair(new Text(name), child.toTerm())));
+            return new Sequence(elements);
         }
     }
 
     /** The key of {@code rabbitmq.conf} for one below {@code key_config}. Others stay as they are. */
-    static String inConf(String key) {
+    static String toConfKey(String key) {
         if (!key.startsWith(KEY_CONFIG + ".")) {
             return key;
         }
         String rest = key.substring(KEY_CONFIG.length() + 1);
-        return PREFIX + (OF_KEYS.stream().anyMatch(rest::startsWith) ? "" : "https.") + rest;
+        return PREFIX + (KEY_CONFIG_KEYS.stream().anyMatch(rest::startsWith) ? "" : "https.") + rest;
     }
 
     /** As in RabbitMQ, a {@code key_config} replaces all that {@code rabbitmq.conf} has put into it. */
     static void clearFor(String key, SettingMap settings) {
         if (key.equals(KEY_CONFIG)) {
-            OF_KEYS.forEach(each -> settings.clear(PREFIX + each));
+            KEY_CONFIG_KEYS.forEach(each -> settings.clear(PREFIX + each));
             settings.clear(PREFIX + "https");
         }
     }
 
-    void add(Setting setting, String variable, Map<String, String> variables, SettingsReport remarks) {
-        TermNode all = byVariable.computeIfAbsent(variable, key -> new TermNode());
-        Matcher named = NAMED.matcher(setting.key());
+    void add(Setting setting, String variable, Map<String, String> variables, SettingsReport report) {
+        TermNode root = byVariable.computeIfAbsent(variable, key -> new TermNode());
+        Matcher matcher = NAMED_ENTRY_KEY.matcher(setting.key());
         if (setting.key().equals(PREFIX + "scope_prefix")) {
             // A blank variable counts as unset.
             variables.put(variable, setting.value().isEmpty() ? "''" : setting.value());
             return;
         } else if (setting.key().startsWith(SIGNING_KEYS)) {
-            all.pairs.add(pair(
+            root.pairs.add(pair(
                     new Text(setting.key().substring(SIGNING_KEYS.length())),
                     pair(new Atom("pem_file"), new Text(setting.value()))));
-        } else if (named.matches()) {
-            TermNode one = all.child(named.group(1));
-            (named.group(2) == null ? one : one.child("https"))
-                    .pairs.add(pair(new Atom(named.group(3)), new Text(setting.value())));
-            if (named.group(3).equals("additional_scopes_key")) {
-                remarks.warn(
+        } else if (matcher.matches()) {
+            TermNode entry = root.child(matcher.group(1));
+            (matcher.group(2) == null ? entry : entry.child("https"))
+                    .pairs.add(pair(new Atom(matcher.group(3)), new Text(setting.value())));
+            if (matcher.group(3).equals("additional_scopes_key")) {
+                report.warn(
                         setting,
                         "no effect, as in RabbitMQ 3.13.7. Set auth_oauth2.additional_scopes_key, or this server's"
                                 + " extra_scopes_source in advanced.config");
             }
         } else {
-            remarks.fault(setting, "expected a name and then a setting, such as " + setting.key() + ".id");
+            report.addError(setting, "expected a name and then a setting, such as " + setting.key() + ".id");
         }
-        variables.put(variable, all.term().source());
+        variables.put(variable, root.toTerm().source());
     }
 
     private static ErlangTerm pair(ErlangTerm key, ErlangTerm value) {

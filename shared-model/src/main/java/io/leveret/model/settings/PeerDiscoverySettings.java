@@ -13,45 +13,45 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the members of a cluster as {@code cluster_formation.*} says: from a list, the DNS, or the names of pods. */
 final class PeerDiscoverySettings {
-    static final String DNS = "LEVERET_DISCOVERY_DNS";
-    static final String JOIN = "LEVERET_JOIN";
+    static final String DNS_VARIABLE = "LEVERET_DISCOVERY_DNS";
+    static final String JOIN_VARIABLE = "LEVERET_JOIN";
 
     private static final String PREFIX = "cluster_formation.";
-    private static final String BACKEND = PREFIX + "peer_discovery_backend";
-    private static final String SIZE = PREFIX + "target_cluster_size_hint";
-    private static final String HOSTNAME = PREFIX + "dns.hostname";
-    private static final String NODES = PREFIX + "classic_config.nodes.";
-    private static final Pattern POD = Pattern.compile("([^@]+@[^.]+-)([0-9]{1,2})((?:\\..*)?)");
-    private static final int NODES_MAX = 99;
+    private static final String BACKEND_KEY = PREFIX + "peer_discovery_backend";
+    private static final String SIZE_KEY = PREFIX + "target_cluster_size_hint";
+    private static final String HOSTNAME_KEY = PREFIX + "dns.hostname";
+    private static final String NODES_KEY_PREFIX = PREFIX + "classic_config.nodes.";
+    private static final Pattern POD_NAME = Pattern.compile("([^@]+@[^.]+-)([0-9]{1,2})((?:\\..*)?)");
+    private static final int MAX_NODES = 99;
 
     private final String host;
     private final boolean isLongName;
-    private final SettingsReport remarks;
+    private final SettingsReport report;
     private final Map<String, Setting> settings = new HashMap<>();
     private final List<String> nodes = new ArrayList<>();
 
     /** @param host name of this machine, with or without its domain */
-    PeerDiscoverySettings(String host, boolean isLongName, SettingsReport remarks) {
+    PeerDiscoverySettings(String host, boolean isLongName, SettingsReport report) {
         this.host = isLongName ? host : host.replaceFirst("\\..*", "");
         this.isLongName = isLongName;
-        this.remarks = remarks;
+        this.report = report;
     }
 
     void set(Setting setting) {
-        if (setting.key().startsWith(NODES)) {
+        if (setting.key().startsWith(NODES_KEY_PREFIX)) {
             nodes.add(setting.value());
         } else {
             settings.put(setting.key(), setting);
         }
     }
 
-    /** The name of this node. @param given with or without a host; null: the usual name */
-    String nodeName(@Nullable String given) {
-        String name = given == null ? "rabbit" : given;
-        return name.contains("@") ? name : name + "@" + ownHost();
+    /** The name of this node. @param configuredName with or without a host; null: the usual name */
+    String nodeName(@Nullable String configuredName) {
+        String name = configuredName == null ? "rabbit" : configuredName;
+        return name.contains("@") ? name : name + "@" + localHost();
     }
 
-    private String ownHost() {
+    private String localHost() {
         String suffix = value(PREFIX + "k8s.hostname_suffix");
         return host + (suffix.isEmpty() || host.contains(".") ? "" : suffix);
     }
@@ -66,48 +66,49 @@ final class PeerDiscoverySettings {
      *
      * @param variables receives the settings with which the node looks for further ones
      */
-    List<String> members(String self, Map<String, String> variables) {
-        Setting backend = settings.getOrDefault(BACKEND, new Setting("", BACKEND, "classic_config"));
+    List<String> members(String localNode, Map<String, String> variables) {
+        Setting backend = settings.getOrDefault(BACKEND_KEY, new Setting("", BACKEND_KEY, "classic_config"));
         String name = backend.value().replaceFirst("^rabbit_peer_discovery_", "");
         switch (name) {
             case "classic_config" -> {
-                return nodes.isEmpty() || nodes.contains(self) ? nodes : joinListed(self, variables);
+                return nodes.isEmpty() || nodes.contains(localNode) ? nodes : joinListed(localNode, variables);
             }
             case "dns" -> {
-                if (value(HOSTNAME).isEmpty() || value(SIZE).isEmpty()) {
-                    remarks.fault(
+                if (value(HOSTNAME_KEY).isEmpty() || value(SIZE_KEY).isEmpty()) {
+                    report.addError(
                             backend,
-                            "DNS discovery needs " + HOSTNAME + " (the name that resolves to all nodes) and " + SIZE
+                            "DNS discovery needs " + HOSTNAME_KEY + " (the name that resolves to all nodes) and "
+                                    + SIZE_KEY
                                     + " (how many form the cluster). Otherwise nodes that cannot see"
                                     + " each other yet could form separate clusters");
                 }
-                variables.put(DNS, value(HOSTNAME));
-                variables.put("LEVERET_EXPECTED_NODES", value(SIZE));
+                variables.put(DNS_VARIABLE, value(HOSTNAME_KEY));
+                variables.put("LEVERET_EXPECTED_NODES", value(SIZE_KEY));
                 return List.of();
             }
             case "k8s" -> {
-                return pods(backend, self, variables);
+                return podMembers(backend, localNode, variables);
             }
             default -> {
-                remarks.fault(
+                report.addError(
                         backend,
                         "unsupported peer discovery backend. List all nodes in LEVERET_INITIAL_MEMBERS, or with "
-                                + NODES + "1 and so on");
+                                + NODES_KEY_PREFIX + "1 and so on");
                 return List.of();
             }
         }
     }
 
     /** A node that is not in the list joins those that are. */
-    private List<String> joinListed(String self, Map<String, String> variables) {
-        String list = NODES + "*: this node, " + self + ", is not in the list";
-        if (nodes.stream().anyMatch(each -> withoutDomain(each).equals(withoutDomain(self)))) {
+    private List<String> joinListed(String localNode, Map<String, String> variables) {
+        String message = NODES_KEY_PREFIX + "*: this node, " + localNode + ", is not in the list";
+        if (nodes.stream().anyMatch(each -> withoutDomain(each).equals(withoutDomain(localNode)))) {
             // It is meant to be in the list, and would wait for itself.
-            remarks.faults()
-                    .add(list + ". Set RABBITMQ_NODENAME" + (isLongName ? "" : ", or RABBITMQ_USE_LONGNAME=true"));
+            report.errors()
+                    .add(message + ". Set RABBITMQ_NODENAME" + (isLongName ? "" : ", or RABBITMQ_USE_LONGNAME=true"));
         } else {
-            remarks.warnings()
-                    .add(list + ", so it joins the cluster of " + String.join(" or ", nodes) + ", and forms none");
+            report.warnings()
+                    .add(message + ", so it joins the cluster of " + String.join(" or ", nodes) + ", and forms none");
             join(nodes, variables);
         }
         return List.of();
@@ -117,10 +118,10 @@ final class PeerDiscoverySettings {
         return node.replaceFirst("(@[^.]*[A-Za-z][^.]*)\\..*", "$1");
     }
 
-    private static void join(List<String> others, Map<String, String> variables) {
+    private static void join(List<String> seedNodes, Map<String, String> variables) {
         variables.put(
-                JOIN,
-                others.stream().map(PeerDiscoverySettings::host).distinct().collect(Collectors.joining(",")));
+                JOIN_VARIABLE,
+                seedNodes.stream().map(PeerDiscoverySettings::host).distinct().collect(Collectors.joining(",")));
     }
 
     static String host(String node) {
@@ -131,23 +132,23 @@ final class PeerDiscoverySettings {
      * The pods of a StatefulSet are numbered from 0, and their names differ in nothing else. Without their number, pod 0 forms the
      * cluster and each other pod joins those before it.
      */
-    private List<String> pods(Setting backend, String self, Map<String, String> variables) {
-        Matcher pod = POD.matcher(self);
-        String size = value(SIZE);
+    private List<String> podMembers(Setting backend, String localNode, Map<String, String> variables) {
+        Matcher pod = POD_NAME.matcher(localNode);
+        String size = value(SIZE_KEY);
         if (!pod.matches() || !size.matches("([1-9][0-9]?)?")) {
-            remarks.fault(
+            report.addError(
                     backend,
-                    "the pods must belong to a StatefulSet of 1 to " + NODES_MAX
+                    "the pods must belong to a StatefulSet of 1 to " + MAX_NODES
                             + ", and be named after their hosts, such as"
-                            + " rabbit@mq-0.mq-headless.shop.svc.cluster.local. This node is " + self);
+                            + " rabbit@mq-0.mq-headless.shop.svc.cluster.local. This node is " + localNode);
             return List.of();
         }
         List<String> pods = IntStream.range(0, Integer.parseInt(size.isEmpty() ? pod.group(2) : size))
-                .mapToObj(number -> pod.group(1) + number + pod.group(3))
+                .mapToObj(ordinal -> pod.group(1) + ordinal + pod.group(3))
                 .toList();
         if (!size.isEmpty()) {
             // A pod that was added by scaling has a higher number than the size says.
-            return Stream.concat(pods.stream(), Stream.of(self)).distinct().toList();
+            return Stream.concat(pods.stream(), Stream.of(localNode)).distinct().toList();
         }
         if (!pods.isEmpty()) {
             join(pods, variables);

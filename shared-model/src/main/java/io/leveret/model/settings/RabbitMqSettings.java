@@ -29,10 +29,10 @@ import java.util.stream.Stream;
  * @param remarks lines for the log: settings without effect, and functions that Leveret does not have
  */
 public record RabbitMqSettings(Map<String, String> environment, List<String> remarks) {
-    private static final String NAME = "LEVERET_NODE_NAME";
-    private static final String MEMBERS = "LEVERET_INITIAL_MEMBERS";
-    private static final String INTERFACE = "LEVERET_CLUSTER_INTERFACE";
-    private static final int SECRET_LENGTH_USUAL = 16;
+    private static final String NODE_NAME_VARIABLE = "LEVERET_NODE_NAME";
+    private static final String MEMBERS_VARIABLE = "LEVERET_INITIAL_MEMBERS";
+    private static final String INTERFACE_VARIABLE = "LEVERET_CLUSTER_INTERFACE";
+    private static final int RECOMMENDED_SECRET_LENGTH = 16;
 
     /**
      * Reads the files and variables. Blocks while it reads.
@@ -48,33 +48,35 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
      * Reads the files and variables. A fault that only STOMP has turns STOMP off, with a remark: release 1.0.0 ignored its plugins,
      * so their settings must not keep an upgraded node from starting.
      *
-     * @param stompFaults finds further faults of STOMP in the variables
+     * @param stompValidator finds further faults of STOMP in the variables
      */
     public static RabbitMqSettings read(
-            Map<String, String> environment, String host, Function<Map<String, String>, List<String>> stompFaults) {
-        SettingsReport remarks = new SettingsReport();
-        RabbitMqSettings settings = collect(environment, host, remarks);
+            Map<String, String> environment, String host, Function<Map<String, String>, List<String>> stompValidator) {
+        SettingsReport report = new SettingsReport();
+        RabbitMqSettings settings = collect(environment, host, report);
         if (Plugins.optionalIn(settings.environment).isEmpty()) {
-            return settings.unless(remarks.faults());
+            return settings.requireNoErrors(report.errors());
         }
-        List<String> faults = remarks.faults().isEmpty() ? stompFaults.apply(settings.environment) : remarks.faults();
-        return faults.isEmpty() ? settings : withoutStomp(environment, host, faults);
+        List<String> errors = report.errors().isEmpty() ? stompValidator.apply(settings.environment) : report.errors();
+        return errors.isEmpty() ? settings : withoutStomp(environment, host, errors);
     }
 
-    private static RabbitMqSettings withoutStomp(Map<String, String> environment, String host, List<String> faults) {
-        Map<String, String> off = new HashMap<>(environment);
-        Plugins.OPTIONAL.values().forEach(each -> off.put(each, "false"));
-        SettingsReport remarks = new SettingsReport();
-        RabbitMqSettings rest = collect(off, host, remarks).unless(remarks.faults());
+    private static RabbitMqSettings withoutStomp(Map<String, String> environment, String host, List<String> errors) {
+        Map<String, String> environmentWithoutStomp = new HashMap<>(environment);
+        Plugins.OPTIONAL.values().forEach(each -> environmentWithoutStomp.put(each, "false"));
+        SettingsReport report = new SettingsReport();
+        RabbitMqSettings settings =
+                collect(environmentWithoutStomp, host, report).requireNoErrors(report.errors());
         Stream<String> reasons =
-                faults.stream().map(each -> "STOMP stays off until you correct this and restart the node: " + each);
+                errors.stream().map(each -> "STOMP stays off until you correct this and restart the node: " + each);
         return new RabbitMqSettings(
-                rest.environment, Stream.concat(reasons, rest.remarks.stream()).toList());
+                settings.environment,
+                Stream.concat(reasons, settings.remarks.stream()).toList());
     }
 
-    private RabbitMqSettings unless(List<String> faults) {
-        if (!faults.isEmpty()) {
-            throw new InvalidSettingsException(faults);
+    private RabbitMqSettings requireNoErrors(List<String> errors) {
+        if (!errors.isEmpty()) {
+            throw new InvalidSettingsException(errors);
         }
         return this;
     }
@@ -96,47 +98,47 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         }
     }
 
-    private static RabbitMqSettings collect(Map<String, String> environment, String host, SettingsReport remarks) {
-        boolean isAbsent = environment.keySet().stream()
+    private static RabbitMqSettings collect(Map<String, String> environment, String host, SettingsReport report) {
+        boolean hasNoRabbitMqSettings = environment.keySet().stream()
                 .noneMatch(each -> each.startsWith("RABBITMQ_")
                         || Set.of(
-                                        SettingFiles.FOLDER,
+                                        SettingFiles.DIRECTORY_VARIABLE,
                                         StateDirectory.VARIABLE,
-                                        PeerDiscoverySettings.JOIN,
-                                        PeerDiscoverySettings.DNS)
+                                        PeerDiscoverySettings.JOIN_VARIABLE,
+                                        PeerDiscoverySettings.DNS_VARIABLE)
                                 .contains(each));
-        if (isAbsent) {
+        if (hasNoRabbitMqSettings) {
             return new RabbitMqSettings(Map.copyOf(environment), List.of());
         }
-        return translate(EnvFile.addTo(environment, host, remarks), host, remarks);
+        return translate(EnvFile.addTo(environment, host, report), host, report);
     }
 
-    private static RabbitMqSettings translate(Map<String, String> environment, String host, SettingsReport remarks) {
+    private static RabbitMqSettings translate(Map<String, String> environment, String host, SettingsReport report) {
         SettingMap settings = new SettingMap();
         Map<String, String> variables = new HashMap<>();
-        SettingFiles files = new SettingFiles(environment, settings, remarks);
+        SettingFiles files = new SettingFiles(environment, settings, report);
         files.read();
-        RabbitMqVariableReader names = new RabbitMqVariableReader(environment, settings, variables, remarks);
-        names.read();
+        RabbitMqVariableReader variableReader = new RabbitMqVariableReader(environment, settings, variables, report);
+        variableReader.read();
 
-        boolean isLongName = RabbitMqVariableReader.isYes(environment.getOrDefault("RABBITMQ_USE_LONGNAME", ""));
-        PeerDiscoverySettings discovery = new PeerDiscoverySettings(host, isLongName, remarks);
-        ListenerResolver listeners = new ListenerResolver(environment, settings, variables, remarks);
-        Path file = files.plugins();
-        List<String> plugins = file == null ? List.of() : names.plugins(file);
+        boolean isLongName = RabbitMqVariableReader.isTruthy(environment.getOrDefault("RABBITMQ_USE_LONGNAME", ""));
+        PeerDiscoverySettings discovery = new PeerDiscoverySettings(host, isLongName, report);
+        ListenerResolver listeners = new ListenerResolver(environment, settings, variables, report);
+        Path file = files.pluginsFile();
+        List<String> plugins = file == null ? List.of() : variableReader.readPlugins(file);
         listeners.dropKeysOfDisabledPlugins();
         listeners.preferServedAdminPort();
-        new SettingsTranslator(variables, remarks, discovery).translate(settings);
-        listeners.complete();
+        new SettingsTranslator(variables, report, discovery).translate(settings);
+        listeners.resolve();
         if (file != null) {
-            listeners.warnOfMetricsWithout(plugins, String.valueOf(file.getFileName()));
+            listeners.warnIfMetricsPluginMissing(plugins, String.valueOf(file.getFileName()));
         }
-        identify(environment, variables, discovery);
+        resolveIdentity(environment, variables, discovery);
         String cookie =
                 environment.getOrDefault("RABBITMQ_ERLANG_COOKIE", environment.getOrDefault("RABBITMQ_ERL_COOKIE", ""));
-        if (!cookie.isBlank() && cookie.strip().length() < SECRET_LENGTH_USUAL) {
-            remarks.warnings()
-                    .add("RABBITMQ_ERLANG_COOKIE: it has fewer than " + SECRET_LENGTH_USUAL
+        if (!cookie.isBlank() && cookie.strip().length() < RECOMMENDED_SECRET_LENGTH) {
+            report.warnings()
+                    .add("RABBITMQ_ERLANG_COOKIE: it has fewer than " + RECOMMENDED_SECRET_LENGTH
                             + " characters, and anyone who guesses it controls the cluster");
         }
         environment.forEach((name, value) -> {
@@ -144,60 +146,62 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
                 variables.put(name, value);
             }
         });
-        remarks.checkClusterTls(variables);
-        warnOfUnusedBackends(settings, variables, remarks);
-        StateDirectory.complete(variables, remarks);
-        return new RabbitMqSettings(Map.copyOf(variables), remarks.lines());
+        report.checkClusterTls(variables);
+        warnAboutUnusedBackends(settings, variables, report);
+        StateDirectory.applyDefaults(variables, report);
+        return new RabbitMqSettings(Map.copyOf(variables), report.lines());
     }
 
     /** The keys of a backend that is not in the chain let nobody in, so a wrong one need not stop the node. */
-    private static void warnOfUnusedBackends(
-            SettingMap settings, Map<String, String> variables, SettingsReport remarks) {
+    private static void warnAboutUnusedBackends(
+            SettingMap settings, Map<String, String> variables, SettingsReport report) {
         String chain = variables
-                .getOrDefault(AuthChain.CHAIN, "")
-                .replace("cache", "cache " + variables.getOrDefault(AuthChain.CACHED, ""));
+                .getOrDefault(AuthChain.CHAIN_VARIABLE, "")
+                .replace("cache", "cache " + variables.getOrDefault(AuthChain.CACHED_BACKEND_VARIABLE, ""));
         for (String each : List.of("cache", "ldap", "http", "oauth2")) {
-            if (settings.hasAny("auth_" + each) && !chain.contains(each)) {
-                remarks.ignoreSection("auth_" + each, "no effect, because auth_backends does not name " + each);
+            if (settings.hasKeyOrSubkey("auth_" + each) && !chain.contains(each)) {
+                report.ignoreSection("auth_" + each, "no effect, because auth_backends does not name " + each);
             }
         }
         // Single sign-on replaces the password form, so it would lock everybody out.
         if (settings.has("management.oauth_enabled")
                 && !chain.contains("oauth2")
                 && variables.remove("LEVERET_ADMIN_OAUTH_ENABLED", "true")) {
-            remarks.warnings().add("management.oauth_enabled: no effect, because auth_backends does not name oauth2");
+            report.warnings().add("management.oauth_enabled: no effect, because auth_backends does not name oauth2");
         }
     }
 
     /** Sets the name of this node, and the members of its cluster, unless Leveret's own variables do. */
-    private static void identify(
+    private static void resolveIdentity(
             Map<String, String> environment, Map<String, String> variables, PeerDiscoverySettings discovery) {
-        if (!environment.getOrDefault(MEMBERS, "").isBlank()) {
+        if (!environment.getOrDefault(MEMBERS_VARIABLE, "").isBlank()) {
             return;
         }
-        String given = environment.getOrDefault("RABBITMQ_NODENAME", environment.get("RABBITMQ_NODE_NAME"));
-        String own = environment.getOrDefault(NAME, "");
-        String self = own.isBlank() ? discovery.nodeName(given == null || given.isBlank() ? null : given) : own;
-        List<String> members = discovery.members(self, variables);
-        if (own.isBlank()) {
-            variables.put(NAME, self);
+        String rabbitMqName = environment.getOrDefault("RABBITMQ_NODENAME", environment.get("RABBITMQ_NODE_NAME"));
+        String leveretName = environment.getOrDefault(NODE_NAME_VARIABLE, "");
+        String localNode = leveretName.isBlank()
+                ? discovery.nodeName(rabbitMqName == null || rabbitMqName.isBlank() ? null : rabbitMqName)
+                : leveretName;
+        List<String> members = discovery.members(localNode, variables);
+        if (leveretName.isBlank()) {
+            variables.put(NODE_NAME_VARIABLE, localNode);
         }
-        String contact =
+        String seedNode =
                 environment.getOrDefault("RABBITMQ_CLUSTER_NODE_NAME", "").strip();
-        if (!contact.isEmpty() && !contact.equals(self)) {
-            variables.put(PeerDiscoverySettings.JOIN, PeerDiscoverySettings.host(contact));
+        if (!seedNode.isEmpty() && !seedNode.equals(localNode)) {
+            variables.put(PeerDiscoverySettings.JOIN_VARIABLE, PeerDiscoverySettings.host(seedNode));
         }
-        boolean isLooking = members.size() > 1
-                || Stream.of(PeerDiscoverySettings.JOIN, PeerDiscoverySettings.DNS)
+        boolean usesDiscovery = members.size() > 1
+                || Stream.of(PeerDiscoverySettings.JOIN_VARIABLE, PeerDiscoverySettings.DNS_VARIABLE)
                         .anyMatch(each -> variables.containsKey(each) || environment.containsKey(each));
-        if (isLooking || own.isBlank()) {
+        if (usesDiscovery || leveretName.isBlank()) {
             variables.put(
-                    MEMBERS,
-                    (members.isEmpty() ? List.of(self) : members)
+                    MEMBERS_VARIABLE,
+                    (members.isEmpty() ? List.of(localNode) : members)
                             .stream()
                                     .map(each -> each + "=" + PeerDiscoverySettings.host(each))
                                     .collect(Collectors.joining(",")));
-            variables.putIfAbsent(INTERFACE, PeerDiscoverySettings.host(self));
+            variables.putIfAbsent(INTERFACE_VARIABLE, PeerDiscoverySettings.host(localNode));
         }
     }
 }

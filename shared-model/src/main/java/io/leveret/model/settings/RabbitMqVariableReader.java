@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /** Reads the environment variables of RabbitMQ and its images. Most of them win over the files. */
 final class RabbitMqVariableReader {
     private static final String PREFIX = "RABBITMQ_";
-    private static final String FROM_FILE = "_FILE";
+    private static final String FILE_SUFFIX = "_FILE";
     private static final List<String> DISCOVERY_PLUGINS =
             List.of("rabbitmq_peer_discovery_k8s", "rabbitmq_peer_discovery_common");
 
     private final Map<String, String> environment;
     private final SettingMap settings;
     private final Map<String, String> variables;
-    private final SettingsReport remarks;
+    private final SettingsReport report;
     private final Catalogue catalogue = Catalogue.ofVariables();
 
     /** @param variables receives the variables of Leveret that have no key in {@code rabbitmq.conf} */
@@ -28,11 +28,11 @@ final class RabbitMqVariableReader {
             Map<String, String> environment,
             SettingMap settings,
             Map<String, String> variables,
-            SettingsReport remarks) {
+            SettingsReport report) {
         this.environment = environment;
         this.settings = settings;
         this.variables = variables;
-        this.remarks = remarks;
+        this.report = report;
     }
 
     /** {@code RABBITMQ_DEFAULT_*} win over the shorter names, which applications use for their own login, too. */
@@ -43,33 +43,35 @@ final class RabbitMqVariableReader {
                 .filter(each -> each.startsWith(PREFIX))
                 .forEach(name -> {
                     SettingRule rule = catalogue.all().get(name);
-                    String base =
-                            name.endsWith(FROM_FILE) ? name.substring(0, name.length() - FROM_FILE.length()) : name;
-                    String value = given(name);
+                    String baseName =
+                            name.endsWith(FILE_SUFFIX) ? name.substring(0, name.length() - FILE_SUFFIX.length()) : name;
+                    String value = nonBlankValue(name);
                     if (value == null) {
                         return;
                     }
                     if (rule != null) {
                         apply(rule, name, value);
-                    } else if (!base.equals(name) && catalogue.all().containsKey(base) && given(base) == null) {
-                        String content = content(name, value);
+                    } else if (!baseName.equals(name)
+                            && catalogue.all().containsKey(baseName)
+                            && nonBlankValue(baseName) == null) {
+                        String content = readFile(name, value);
                         if (content != null) {
-                            apply(catalogue.all().get(base), base, content);
+                            apply(catalogue.all().get(baseName), baseName, content);
                         }
                     }
                     // Other names are not settings: Docker and Kubernetes make variables for a service called rabbitmq.
                 });
-        listener();
-        definitions();
-        tls();
-        optionalClientCertificate();
+        applyListener();
+        applyDefinitions();
+        applyTls();
+        applyClientCertificateDefault();
     }
 
-    private @Nullable String content(String name, String file) {
+    private @Nullable String readFile(String name, String file) {
         try {
             return Files.readString(Path.of(file)).stripTrailing();
         } catch (IOException e) {
-            remarks.faults().add(name + ": " + Causes.cannotRead(file, e));
+            report.errors().add(name + ": " + Causes.cannotRead(file, e));
             return null;
         }
     }
@@ -81,21 +83,21 @@ final class RabbitMqVariableReader {
                 // A relative limit also overrides an absolute one in a file.
                 settings.clear(
                         rule.detail().replace(".relative", ".absolute"),
-                        each -> !each.place().startsWith(PREFIX));
+                        each -> !each.location().startsWith(PREFIX));
                 put(name, rule.detail(), value);
             }
             case SET -> variables.put(rule.detail(), value);
-            case NONE -> remarks.withoutEffect(setting, rule.detail());
-            case MISSING -> remarks.missing(setting, rule.detail());
-            default -> own(name, value);
+            case NONE -> report.addIgnored(setting, rule.detail());
+            case MISSING -> report.addUnsupported(setting, rule.detail());
+            default -> applySpecialCase(name, value);
         }
     }
 
-    private void put(String place, String key, String value) {
-        settings.put(new Setting(place, key, value));
+    private void put(String location, String key, String value) {
+        settings.put(new Setting(location, key, value));
     }
 
-    private void own(String name, String value) {
+    private void applySpecialCase(String name, String value) {
         switch (name) {
             case "RABBITMQ_ERLANG_COOKIE", "RABBITMQ_ERL_COOKIE" ->
                 variables.put("LEVERET_SECRET", Cookie.secret(value));
@@ -107,16 +109,16 @@ final class RabbitMqVariableReader {
                 put(
                         name,
                         "ssl_options.fail_if_no_peer_cert",
-                        isYes(value) ? "true" : value.strip().matches("(?i)no|0") ? "false" : value);
+                        isTruthy(value) ? "true" : value.strip().matches("(?i)no|0") ? "false" : value);
             case "RABBITMQ_MANAGEMENT_ALLOW_WEB_ACCESS" -> {
-                if (isYes(value)) {
+                if (isTruthy(value)) {
                     put(name, "loopback_users", "none");
                 }
             }
             case "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", "RABBITMQ_SERVER_START_ARGS" ->
-                ErlangArguments.read(new Setting(name, name, value), settings, variables, remarks);
+                ErlangArguments.read(new Setting(name, name, value), settings, variables, report);
             case "RABBITMQ_PLUGINS", "RABBITMQ_ENABLED_PLUGINS" ->
-                List.of(value.split("[,;\\s]+")).forEach(each -> plugin(name, each));
+                List.of(value.split("[,;\\s]+")).forEach(each -> enablePlugin(name, each));
             default -> {
                 // These are read where they are needed.
             }
@@ -124,80 +126,81 @@ final class RabbitMqVariableReader {
     }
 
     /** As in RabbitMQ, these variables only describe the listener of a node whose files name none. */
-    private void listener() {
-        String port = first("RABBITMQ_NODE_PORT", "RABBITMQ_NODE_PORT_NUMBER");
-        String address = given("RABBITMQ_NODE_IP_ADDRESS");
+    private void applyListener() {
+        String port = firstNonBlank("RABBITMQ_NODE_PORT", "RABBITMQ_NODE_PORT_NUMBER");
+        String address = nonBlankValue("RABBITMQ_NODE_IP_ADDRESS");
         if (port == null && address == null) {
             return;
         }
-        String portName = given("RABBITMQ_NODE_PORT") == null ? "RABBITMQ_NODE_PORT_NUMBER" : "RABBITMQ_NODE_PORT";
+        String portName =
+                nonBlankValue("RABBITMQ_NODE_PORT") == null ? "RABBITMQ_NODE_PORT_NUMBER" : "RABBITMQ_NODE_PORT";
         String prefix = address == null || address.equals("auto") ? "" : address + ":";
-        if (!settings.hasAny("listeners.tcp")) {
+        if (!settings.hasKeyOrSubkey("listeners.tcp")) {
             String name = port == null ? "RABBITMQ_NODE_IP_ADDRESS" : portName;
             put(name, "listeners.tcp.default", prefix + (port == null ? "5672" : port));
             return;
         }
         if (port != null) {
-            remarks.withoutEffect(new Setting(portName, portName, ""), "listeners.tcp takes precedence");
+            report.addIgnored(new Setting(portName, portName, ""), "listeners.tcp takes precedence");
         }
         if (!prefix.isEmpty()) {
             String warning = "RABBITMQ_NODE_IP_ADDRESS: ignored, because listeners.tcp takes precedence."
                     + " A port without an address there defaults to all addresses: write " + prefix + "PORT";
-            remarks.warnings().add(warning);
+            report.warnings().add(warning);
         }
     }
 
-    private void definitions() {
-        String file = given("RABBITMQ_DEFINITIONS_FILE");
-        if (isYes(environment.getOrDefault("RABBITMQ_LOAD_DEFINITIONS", ""))) {
+    private void applyDefinitions() {
+        String file = nonBlankValue("RABBITMQ_DEFINITIONS_FILE");
+        if (isTruthy(environment.getOrDefault("RABBITMQ_LOAD_DEFINITIONS", ""))) {
             put("RABBITMQ_DEFINITIONS_FILE", "load_definitions", file == null ? "/app/load_definition.json" : file);
         }
     }
 
     /** The images open the port with TLS, and only that, when they get a certificate. */
-    private void tls() {
-        if (first("RABBITMQ_SSL_CERTFILE", "RABBITMQ_SSL_CERTFILE_FILE") != null) {
+    private void applyTls() {
+        if (firstNonBlank("RABBITMQ_SSL_CERTFILE", "RABBITMQ_SSL_CERTFILE_FILE") != null) {
             settings.clear("listeners.tcp");
             put("RABBITMQ_SSL_CERTFILE", "listeners.tcp", "none");
-            if (!settings.hasAny("listeners.ssl")) {
+            if (!settings.hasKeyOrSubkey("listeners.ssl")) {
                 put("RABBITMQ_SSL_CERTFILE", "listeners.ssl.default", "5671");
             }
         }
     }
 
     /** Of the images of RabbitMQ 3.13, only Bitnami's reads this variable, and it demands no certificate by default. */
-    private void optionalClientCertificate() {
+    private void applyClientCertificateDefault() {
         String key = "ssl_options.fail_if_no_peer_cert";
-        if (first("RABBITMQ_SSL_VERIFY", "RABBITMQ_SSL_VERIFY_FILE") != null && !settings.has(key)) {
+        if (firstNonBlank("RABBITMQ_SSL_VERIFY", "RABBITMQ_SSL_VERIFY_FILE") != null && !settings.has(key)) {
             put("RABBITMQ_SSL_VERIFY", key, "false");
         }
     }
 
     /** The plugins in the file {@code enabled_plugins}. */
-    List<String> plugins(Path file) {
-        List<String> plugins = EnabledPlugins.read(file, remarks);
-        plugins.forEach(each -> plugin(String.valueOf(file.getFileName()), each));
+    List<String> readPlugins(Path file) {
+        List<String> plugins = EnabledPlugins.read(file, report);
+        plugins.forEach(each -> enablePlugin(String.valueOf(file.getFileName()), each));
         return plugins;
     }
 
-    private void plugin(String place, String name) {
+    private void enablePlugin(String location, String name) {
         if (Plugins.OPTIONAL.containsKey(name)) {
             Plugins.optionalAmong(List.of(name)).forEach(each -> variables.put(Plugins.OPTIONAL.get(each), "true"));
         } else if (!name.isEmpty() && !Plugins.BUILT_IN.contains(name) && !DISCOVERY_PLUGINS.contains(name)) {
-            remarks.missing(new Setting(place, place, name), "Leveret does not have the plugin " + name);
+            report.addUnsupported(new Setting(location, location, name), "Leveret does not have the plugin " + name);
         }
     }
 
-    static boolean isYes(String value) {
+    static boolean isTruthy(String value) {
         return value.strip().matches("(?i)yes|true|1");
     }
 
-    private @Nullable String first(String name, String other) {
-        String value = given(name);
-        return value == null ? given(other) : value;
+    private @Nullable String firstNonBlank(String name, String fallbackName) {
+        String value = nonBlankValue(name);
+        return value == null ? nonBlankValue(fallbackName) : value;
     }
 
-    private @Nullable String given(String name) {
+    private @Nullable String nonBlankValue(String name) {
         String value = environment.get(name);
         return value == null || value.isBlank() ? null : value;
     }

@@ -9,30 +9,31 @@ import java.util.regex.Pattern;
 /** Replaces {@code $(NAME)} in the values of {@code rabbitmq.conf} with another key's value, or an environment variable. */
 final class ReferenceExpander {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\(([^)]*+)\\)");
-    private static final int DEPTH_MAX = 16;
-    private static final int LENGTH_MAX = 65_536;
+    private static final int MAX_DEPTH = 16;
+    private static final int MAX_LENGTH = 65_536;
 
     private final Map<String, String> values;
-    private final Map<String, String> done = new HashMap<>();
+    private final Map<String, String> expandedValues = new HashMap<>();
 
     private ReferenceExpander(Map<String, String> environment) {
         values = new HashMap<>(environment);
     }
 
-    /** @param into receives the settings whose references are all known */
-    static void apply(List<Setting> written, Map<String, String> environment, SettingMap into, SettingsReport remarks) {
-        ReferenceExpander substitution = new ReferenceExpander(environment);
-        written.forEach(each -> substitution.values.put(each.key(), each.value()));
-        for (Setting each : written) {
+    /** @param target receives the settings whose references are all known */
+    static void apply(
+            List<Setting> rawSettings, Map<String, String> environment, SettingMap target, SettingsReport report) {
+        ReferenceExpander expander = new ReferenceExpander(environment);
+        rawSettings.forEach(setting -> expander.values.put(setting.key(), setting.value()));
+        for (Setting setting : rawSettings) {
             try {
-                String value = substitution.expand(each.value(), 0);
-                if (value.isEmpty() && !each.value().isEmpty()) {
-                    remarks.fault(each, "no value, because " + each.value() + " is empty");
+                String value = expander.expand(setting.value(), 0);
+                if (value.isEmpty() && !setting.value().isEmpty()) {
+                    report.addError(setting, "no value, because " + setting.value() + " is empty");
                 } else {
-                    into.put(new Setting(each.place(), each.key(), value));
+                    target.put(new Setting(setting.location(), setting.key(), value));
                 }
             } catch (IllegalArgumentException e) {
-                remarks.fault(each, String.valueOf(e.getMessage()));
+                report.addError(setting, String.valueOf(e.getMessage()));
             }
         }
     }
@@ -42,27 +43,27 @@ final class ReferenceExpander {
         StringBuilder result = new StringBuilder();
         while (reference.find()) {
             reference.appendReplacement(
-                    result, Matcher.quoteReplacement(valueOf(reference.group(1).strip(), depth)));
-            if (result.length() > LENGTH_MAX) {
-                throw new IllegalArgumentException("the value expands to more than " + LENGTH_MAX + " characters");
+                    result, Matcher.quoteReplacement(resolve(reference.group(1).strip(), depth)));
+            if (result.length() > MAX_LENGTH) {
+                throw new IllegalArgumentException("the value expands to more than " + MAX_LENGTH + " characters");
             }
         }
         return reference.appendTail(result).toString();
     }
 
-    private String valueOf(String name, int depth) {
-        String written = values.get(name);
-        if (written == null) {
+    private String resolve(String name, int depth) {
+        String rawValue = values.get(name);
+        if (rawValue == null) {
             throw new IllegalArgumentException("$(" + name + ") is neither an environment variable nor another key");
         }
-        if (depth == DEPTH_MAX) {
+        if (depth == MAX_DEPTH) {
             throw new IllegalArgumentException(
-                    "$(" + name + ") is circular, or nested more than " + DEPTH_MAX + " deep");
+                    "$(" + name + ") is circular, or nested more than " + MAX_DEPTH + " deep");
         }
-        String value = done.get(name);
+        String value = expandedValues.get(name);
         if (value == null) {
-            value = expand(written, depth + 1);
-            done.put(name, value);
+            value = expand(rawValue, depth + 1);
+            expandedValues.put(name, value);
         }
         return value;
     }

@@ -19,134 +19,137 @@ import org.jspecify.annotations.Nullable;
  */
 final class SettingFiles {
     /** The folder where the files have their usual names; without it only the files count that a variable names. */
-    static final String FOLDER = "LEVERET_CONFIG_DIR";
+    static final String DIRECTORY_VARIABLE = "LEVERET_CONFIG_DIR";
 
-    private static final int INCLUDES_MAX = 8;
+    private static final int MAX_INCLUDE_DEPTH = 8;
 
     private final Map<String, String> environment;
     private final SettingMap settings;
-    private final SettingsReport remarks;
+    private final SettingsReport report;
 
     /** The lines in the format of {@code rabbitmq.conf}, whose references may point to later files. */
-    private final List<Setting> written = new ArrayList<>();
+    private final List<Setting> pendingSettings = new ArrayList<>();
 
-    private final Set<Path> including = new HashSet<>();
+    private final Set<Path> activeIncludes = new HashSet<>();
 
-    SettingFiles(Map<String, String> environment, SettingMap settings, SettingsReport remarks) {
+    SettingFiles(Map<String, String> environment, SettingMap settings, SettingsReport report) {
         this.environment = environment;
         this.settings = settings;
-        this.remarks = remarks;
+        this.report = report;
     }
 
     void read() {
         Path main = mainFile();
         if (main != null) {
-            readAny(main);
+            readFile(main);
         }
-        String further = environment.getOrDefault("RABBITMQ_CONFIG_FILES", "");
-        Path folder = further.isBlank() ? usual("conf.d") : Path.of(further.replaceFirst("/\\*(\\.conf)?$", ""));
-        if (folder != null && Files.isDirectory(folder)) {
-            inFolder(folder, "*.conf").forEach(this::readAny);
+        String extraFiles = environment.getOrDefault("RABBITMQ_CONFIG_FILES", "");
+        Path directory =
+                extraFiles.isBlank() ? defaultPath("conf.d") : Path.of(extraFiles.replaceFirst("/\\*(\\.conf)?$", ""));
+        if (directory != null && Files.isDirectory(directory)) {
+            listFiles(directory, "*.conf").forEach(this::readFile);
         }
-        Path advanced = named("RABBITMQ_ADVANCED_CONFIG_FILE", "advanced.config");
+        Path advanced = configuredOrDefault("RABBITMQ_ADVANCED_CONFIG_FILE", "advanced.config");
         if (advanced != null && Files.isRegularFile(advanced)) {
-            readAny(advanced);
+            readFile(advanced);
         }
-        substitute();
+        expandReferences();
     }
 
     /** The file that lists the plugins; null when there is none. */
     @Nullable
-    Path plugins() {
+    Path pluginsFile() {
         Path file = EnabledPlugins.file(environment);
         return file != null && Files.isRegularFile(file) ? file : null;
     }
 
     private @Nullable Path mainFile() {
-        String given = environment.getOrDefault("RABBITMQ_CONFIG_FILE", "");
-        Path base = given.isBlank() ? usual("rabbitmq") : Path.of(given);
+        String configuredPath = environment.getOrDefault("RABBITMQ_CONFIG_FILE", "");
+        Path base = configuredPath.isBlank() ? defaultPath("rabbitmq") : Path.of(configuredPath);
         if (base == null) {
             return null;
         }
-        for (String ending : List.of("", ".conf", ".config")) {
-            Path file = Path.of(base + ending);
+        for (String extension : List.of("", ".conf", ".config")) {
+            Path file = Path.of(base + extension);
             if (Files.isRegularFile(file)) {
                 return file;
             }
         }
-        if (!given.isBlank()) {
-            remarks.warnings().add("RABBITMQ_CONFIG_FILE: file " + given + " not found (also tried .conf and .config)");
+        if (!configuredPath.isBlank()) {
+            report.warnings()
+                    .add("RABBITMQ_CONFIG_FILE: file " + configuredPath + " not found (also tried .conf and .config)");
         }
         return null;
     }
 
-    private @Nullable Path named(String variable, String name) {
-        String given = environment.getOrDefault(variable, "");
-        return given.isBlank() ? usual(name) : Path.of(given);
+    private @Nullable Path configuredOrDefault(String variable, String name) {
+        String configuredPath = environment.getOrDefault(variable, "");
+        return configuredPath.isBlank() ? defaultPath(name) : Path.of(configuredPath);
     }
 
-    private @Nullable Path usual(String name) {
-        String folder = environment.getOrDefault(FOLDER, "");
-        return folder.isBlank() ? null : Path.of(folder, name);
+    private @Nullable Path defaultPath(String name) {
+        String directory = environment.getOrDefault(DIRECTORY_VARIABLE, "");
+        return directory.isBlank() ? null : Path.of(directory, name);
     }
 
-    private List<Path> inFolder(Path folder, String glob) {
+    private List<Path> listFiles(Path directory, String glob) {
         List<Path> files = new ArrayList<>();
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, glob)) {
-            found.forEach(files::add);
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
+            entries.forEach(files::add);
         } catch (IOException e) {
-            remarks.faults().add(Causes.cannotRead(folder, e));
+            report.errors().add(Causes.cannotRead(directory, e));
         }
         Collections.sort(files);
         return files;
     }
 
-    private void substitute() {
-        ReferenceExpander.apply(written, environment, settings, remarks);
-        written.clear();
+    private void expandReferences() {
+        ReferenceExpander.apply(pendingSettings, environment, settings, report);
+        pendingSettings.clear();
     }
 
     /** The name is relative to the including file, and its last part may have wildcards. */
-    private void include(Path from, Setting line) {
+    private void include(Path includingFile, Setting line) {
         List<Path> files;
         try {
-            Path named = from.toAbsolutePath().resolveSibling(line.value());
-            Path folder = named.getParent();
-            files = folder != null && Files.isDirectory(folder)
-                    ? inFolder(folder, String.valueOf(named.getFileName()))
+            Path includePath = includingFile.toAbsolutePath().resolveSibling(line.value());
+            Path directory = includePath.getParent();
+            files = directory != null && Files.isDirectory(directory)
+                    ? listFiles(directory, String.valueOf(includePath.getFileName()))
                     : List.of();
         } catch (IllegalArgumentException e) {
-            remarks.fault(line, line.value() + " is neither a file name nor a pattern");
+            report.addError(line, line.value() + " is neither a file name nor a pattern");
             return;
         }
         if (files.isEmpty()) {
-            remarks.warn(line, "no file matches " + line.value());
+            report.warn(line, "no file matches " + line.value());
         }
-        for (Path each : files) {
-            if (including.size() < INCLUDES_MAX && including.add(each.normalize())) {
-                readAny(each);
-                including.remove(each.normalize());
+        for (Path path : files) {
+            if (activeIncludes.size() < MAX_INCLUDE_DEPTH && activeIncludes.add(path.normalize())) {
+                readFile(path);
+                activeIncludes.remove(path.normalize());
             } else {
-                remarks.fault(line, each + " includes itself, or is nested more than " + INCLUDES_MAX + " deep");
+                report.addError(line, path + " includes itself, or is nested more than " + MAX_INCLUDE_DEPTH + " deep");
             }
         }
     }
 
     /** A file with terms of Erlang has the classic format, whatever its name is. */
-    private void readAny(Path file) {
-        String text = SettingsText.read(file, remarks);
+    private void readFile(Path file) {
+        String text = SettingsText.read(file, report);
         String name = String.valueOf(file.getFileName());
         boolean isClassic = text.replaceAll("(?m)^\\s*%.*$", "").stripLeading().startsWith("[");
 
         if (!isClassic) {
-            ConfFormat.read(name, text, written, line -> include(file, line), remarks.faults(), remarks.warnings());
+            ConfFormat.read(
+                    name, text, pendingSettings, line -> include(file, line), report.errors(), report.warnings());
             return;
         }
-        substitute();
+        expandReferences();
         try {
-            ClassicFormat.read(name, ErlangTermReader.read(text), settings, remarks.faults());
+            ClassicFormat.read(name, ErlangTermReader.read(text), settings, report.errors());
         } catch (ErlangTermReader.TermSyntaxException e) {
-            remarks.faults().add(name + ":" + e.line() + " " + e.getMessage());
+            report.errors().add(name + ":" + e.line() + " " + e.getMessage());
         }
     }
 }

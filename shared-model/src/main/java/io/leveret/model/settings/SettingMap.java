@@ -34,8 +34,8 @@ final class SettingMap {
         byKey.keySet().removeIf(each -> each.equals(key) || each.startsWith(key + "."));
     }
 
-    void clear(String key, Predicate<Setting> which) {
-        byKey.values().removeIf(each -> each.key().equals(key) && which.test(each));
+    void clear(String key, Predicate<Setting> filter) {
+        byKey.values().removeIf(setting -> setting.key().equals(key) && filter.test(setting));
     }
 
     boolean has(String key) {
@@ -43,7 +43,7 @@ final class SettingMap {
     }
 
     /** Whether there is this key, or one below it. */
-    boolean hasAny(String key) {
+    boolean hasKeyOrSubkey(String key) {
         return byKey.keySet().stream().anyMatch(each -> each.equals(key) || each.startsWith(key + "."));
     }
 

@@ -10,84 +10,84 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects what somebody should know about their settings, and what keeps the process from starting. */
 final class SettingsReport {
-    private final List<String> faults = new ArrayList<>();
-    private final Map<String, String> keysOfFaults = new HashMap<>();
+    private final List<String> errors = new ArrayList<>();
+    private final Map<String, String> keyByError = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
-    private final Map<String, List<Setting>> withoutEffect = new LinkedHashMap<>();
-    private final Map<String, List<Setting>> missing = new LinkedHashMap<>();
-    private @Nullable Setting clusterTls;
+    private final Map<String, List<Setting>> ignoredByReason = new LinkedHashMap<>();
+    private final Map<String, List<Setting>> unsupportedByReason = new LinkedHashMap<>();
+    private @Nullable Setting clusterTlsSetting;
 
     /** What is wrong. */
-    List<String> faults() {
-        return faults;
+    List<String> errors() {
+        return errors;
     }
 
     List<String> warnings() {
         return warnings;
     }
 
-    void fault(Setting setting, String reason) {
-        String fault = setting.place() + " " + setting.key() + ": " + reason;
-        faults.add(fault);
-        keysOfFaults.put(fault, setting.key());
+    void addError(Setting setting, String reason) {
+        String error = setting.location() + " " + setting.key() + ": " + reason;
+        errors.add(error);
+        keyByError.put(error, setting.key());
     }
 
     /** Warns that no key below this one counts, and turns their faults into warnings. */
     void ignoreSection(String section, String reason) {
         warnings.add(section + ".*: " + reason);
-        List<String> harmless = faults.stream()
-                .filter(each -> keysOfFaults.getOrDefault(each, "").startsWith(section + "."))
+        List<String> downgraded = errors.stream()
+                .filter(each -> keyByError.getOrDefault(each, "").startsWith(section + "."))
                 .toList();
-        faults.removeAll(harmless);
-        warnings.addAll(harmless);
+        errors.removeAll(downgraded);
+        warnings.addAll(downgraded);
     }
 
     void warn(Setting setting, String reason) {
-        warnings.add(setting.place() + " " + setting.key() + ": " + reason);
+        warnings.add(setting.location() + " " + setting.key() + ": " + reason);
     }
 
     /** The setting asks for TLS between the nodes. */
-    void wantsClusterTls(Setting setting) {
-        clusterTls = setting;
+    void recordClusterTlsRequest(Setting setting) {
+        clusterTlsSetting = setting;
     }
 
     /** Traffic that was encrypted must not become plain text unnoticed. */
     void checkClusterTls(Map<String, String> variables) {
-        if (clusterTls != null && !variables.containsKey("LEVERET_TLS_CLUSTER")) {
-            fault(
-                    clusterTls,
+        if (clusterTlsSetting != null && !variables.containsKey("LEVERET_TLS_CLUSTER")) {
+            addError(
+                    clusterTlsSetting,
                     "the nodes would talk without TLS. Set LEVERET_TLS_CLUSTER=true with LEVERET_TLS_CA, or remove this argument");
         }
     }
 
-    void withoutEffect(Setting setting, String reason) {
-        withoutEffect.computeIfAbsent(reason, key -> new ArrayList<>()).add(setting);
+    void addIgnored(Setting setting, String reason) {
+        ignoredByReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(setting);
     }
 
-    void missing(Setting setting, String reason) {
-        missing.computeIfAbsent(reason, key -> new ArrayList<>()).add(setting);
+    void addUnsupported(Setting setting, String reason) {
+        unsupportedByReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(setting);
     }
 
     /** A line for each warning and for each function that is missing, and one for all settings without effect. */
     List<String> lines() {
         List<String> lines = new ArrayList<>(warnings);
-        missing.forEach((reason, settings) -> lines.add("missing: " + named(settings) + ": " + reason));
-        if (!withoutEffect.isEmpty()) {
-            List<String> parts = new ArrayList<>();
-            withoutEffect.forEach((reason, settings) ->
-                    parts.add(settings.stream().map(SettingsReport::named).collect(Collectors.joining(", ")) + " ("
+        unsupportedByReason.forEach((reason, settings) -> lines.add("missing: " + describe(settings) + ": " + reason));
+        if (!ignoredByReason.isEmpty()) {
+            List<String> groups = new ArrayList<>();
+            ignoredByReason.forEach((reason, settings) ->
+                    groups.add(settings.stream().map(SettingsReport::describe).collect(Collectors.joining(", ")) + " ("
                             + reason + ")"));
-            lines.add("these settings have no effect: " + String.join("; ", parts));
+            lines.add("these settings have no effect: " + String.join("; ", groups));
         }
         return lines;
     }
 
-    private static String named(List<Setting> settings) {
-        String name = named(settings.get(0));
+    private static String describe(List<Setting> settings) {
+        String name = describe(settings.get(0));
         return settings.size() == 1 ? name : name + " and " + (settings.size() - 1) + " more";
     }
 
-    private static String named(Setting setting) {
-        return setting.place().equals(setting.key()) ? setting.key() : setting.place() + " " + setting.key();
+    private static String describe(Setting setting) {
+        return setting.location().equals(setting.key()) ? setting.key() : setting.location() + " " + setting.key();
     }
 }

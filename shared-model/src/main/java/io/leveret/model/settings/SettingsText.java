@@ -10,21 +10,21 @@ import java.util.List;
 
 /** Reads a configuration file as editors save it: UTF-8, or UTF-16 with a byte order mark, and with any line ends. */
 final class SettingsText {
-    private static final int BYTES_MAX = 16 << 20;
+    private static final int MAX_BYTES = 16 << 20;
 
     private SettingsText() {}
 
     /** @return the text with {@code \n} as its line end; empty after a fault */
-    static String read(Path file, SettingsReport remarks) {
+    static String read(Path file, SettingsReport report) {
         byte[] bytes;
         try (InputStream stream = Files.newInputStream(file)) {
-            bytes = stream.readNBytes(BYTES_MAX + 1);
+            bytes = stream.readNBytes(MAX_BYTES + 1);
         } catch (IOException e) {
-            remarks.faults().add(Causes.cannotRead(file, e));
+            report.errors().add(Causes.cannotRead(file, e));
             return "";
         }
-        if (bytes.length > BYTES_MAX) {
-            remarks.faults().add(file + ": the file is larger than " + (BYTES_MAX >> 20) + " MiB");
+        if (bytes.length > MAX_BYTES) {
+            report.errors().add(file + ": the file is larger than " + (MAX_BYTES >> 20) + " MiB");
             return "";
         }
         boolean isUtf16 =
@@ -37,7 +37,7 @@ final class SettingsText {
             // Comments may have any encoding.
             String line = lines.get(i).replaceFirst("(?s)(^|\\s)[#%].*", "");
             if (line.contains("\uFFFD") || line.contains("\0")) {
-                remarks.faults()
+                report.errors()
                         .add(file.getFileName() + ":" + (i + 1) + " this line is not UTF-8. Save the file as UTF-8");
                 return "";
             }

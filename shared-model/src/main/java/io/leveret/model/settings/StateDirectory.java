@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  */
 final class StateDirectory {
     static final String VARIABLE = "LEVERET_STATE_DIR";
-    private static final String DATA = "LEVERET_DATA";
-    private static final String NAME = "LEVERET_NODE_NAME";
+    private static final String DATA_VARIABLE = "LEVERET_DATA";
+    private static final String NODE_NAME_VARIABLE = "LEVERET_NODE_NAME";
 
     /** A node of docker-compose.yml. Release 0.1.0 called it rabbit1@node1. */
     private static final Pattern COMPOSE_NODE = Pattern.compile("(?<![^,\\s])rabbit@node([123])(?![^=,\\s])");
@@ -23,17 +23,17 @@ final class StateDirectory {
     private StateDirectory() {}
 
     /** Adds the variables that all other settings have left open. */
-    static void complete(Map<String, String> variables, SettingsReport remarks) {
-        String folder = variables.get(VARIABLE);
-        if (folder == null) {
+    static void applyDefaults(Map<String, String> variables, SettingsReport report) {
+        String directory = variables.get(VARIABLE);
+        if (directory == null) {
             return;
         }
-        if (!variables.containsKey(DATA)) {
-            findData(folder, variables, remarks);
+        if (!variables.containsKey(DATA_VARIABLE)) {
+            resolveDataDirectory(directory, variables, report);
         }
-        variables.putIfAbsent("LEVERET_PID_FILE", node(folder, variables) + ".pid");
+        variables.putIfAbsent("LEVERET_PID_FILE", nodePath(directory, variables) + ".pid");
 
-        Path cookie = Path.of(folder, ".erlang.cookie");
+        Path cookie = Path.of(directory, ".erlang.cookie");
         boolean hasSecret = variables.containsKey("LEVERET_SECRET") || variables.containsKey("LEVERET_SECRET_FILE");
         if (hasSecret || !Files.exists(cookie)) {
             return;
@@ -41,47 +41,49 @@ final class StateDirectory {
         try {
             String text = Files.readString(cookie);
             if (text.isBlank()) {
-                remarks.faults().add(cookie + ": the file is empty. Write the cookie of the cluster into it");
+                report.errors().add(cookie + ": the file is empty. Write the cookie of the cluster into it");
             } else {
                 variables.put("LEVERET_SECRET", Cookie.secret(text));
             }
         } catch (IOException e) {
-            remarks.faults().add(Causes.cannotRead(cookie, e) + ". Make it readable for the user that runs the node");
+            report.errors().add(Causes.cannotRead(cookie, e) + ". Make it readable for the user that runs the node");
         }
     }
 
-    private static String node(String folder, Map<String, String> variables) {
-        return Path.of(folder, "mnesia", variables.getOrDefault(NAME, "rabbit")).toString();
+    private static String nodePath(String directory, Map<String, String> variables) {
+        return Path.of(directory, "mnesia", variables.getOrDefault(NODE_NAME_VARIABLE, "rabbit"))
+                .toString();
     }
 
     /** A volume of release 0.1.0 is itself the data folder, and its node keeps its name. */
-    private static void findData(String folder, Map<String, String> variables, SettingsReport remarks) {
+    private static void resolveDataDirectory(String directory, Map<String, String> variables, SettingsReport report) {
         // RabbitMQ may have left its own data under the plain name.
-        String usual = node(folder, variables) + "-leveret";
-        variables.put(DATA, usual);
-        if (!hasData(folder)) {
+        String defaultDirectory = nodePath(directory, variables) + "-leveret";
+        variables.put(DATA_VARIABLE, defaultDirectory);
+        if (!hasData(directory)) {
             return;
         }
-        if (hasData(usual)) {
-            remarks.warnings()
-                    .add(folder + " has the data of release 0.1.0, which is not used, because " + usual
+        if (hasData(defaultDirectory)) {
+            report.warnings()
+                    .add(directory + " has the data of release 0.1.0, which is not used, because " + defaultDirectory
                             + " has later data. Move that folder away on all nodes to open the earlier data");
             return;
         }
-        variables.put(DATA, folder);
-        String given = variables.getOrDefault(NAME, "");
-        for (String each : List.of(NAME, "LEVERET_INITIAL_MEMBERS")) {
+        variables.put(DATA_VARIABLE, directory);
+        String configuredName = variables.getOrDefault(NODE_NAME_VARIABLE, "");
+        for (String each : List.of(NODE_NAME_VARIABLE, "LEVERET_INITIAL_MEMBERS")) {
             variables.computeIfPresent(
                     each, (key, value) -> COMPOSE_NODE.matcher(value).replaceAll("rabbit$1@node$1"));
         }
-        if (COMPOSE_NODE.matcher(given).matches()) {
-            remarks.warnings()
-                    .add(NAME + ": " + folder + " is a volume of release 0.1.0, so this node keeps its name "
-                            + variables.get(NAME) + " in place of " + given);
+        if (COMPOSE_NODE.matcher(configuredName).matches()) {
+            report.warnings()
+                    .add(NODE_NAME_VARIABLE + ": " + directory
+                            + " is a volume of release 0.1.0, so this node keeps its name "
+                            + variables.get(NODE_NAME_VARIABLE) + " in place of " + configuredName);
         }
     }
 
-    private static boolean hasData(String folder) {
-        return Files.exists(Path.of(folder, "identity"));
+    private static boolean hasData(String directory) {
+        return Files.exists(Path.of(directory, "identity"));
     }
 }

@@ -13,7 +13,7 @@ final class ValueType {
     private static final Pattern DECIMAL = Pattern.compile("[0-9]{1,9}(\\.[0-9]{1,9})?");
     private static final Pattern ADDRESS = Pattern.compile("(.+:)?([0-9]{1,5})");
 
-    private static final long MILLIS = 1_000;
+    private static final long MILLIS_PER_SECOND = 1_000;
 
     /** The levels of RabbitMQ's log, and those of this one. */
     private static final Map<String, String> LEVELS = Map.of(
@@ -45,8 +45,8 @@ final class ValueType {
      */
     static String convert(String type, String value) {
         if (type.startsWith("{")) {
-            List<String> words = List.of(type.substring(1, type.length() - 1).split(","));
-            return check(words.contains(value), value, "is not " + String.join(" or ", words), value);
+            List<String> allowed = List.of(type.substring(1, type.length() - 1).split(","));
+            return check(allowed.contains(value), value, "is not " + String.join(" or ", allowed), value);
         }
         return switch (type) {
             case "number" -> check(NUMBER.matcher(value).matches(), value, "is not a whole number", value);
@@ -56,7 +56,7 @@ final class ValueType {
                         value,
                         "is neither a whole number nor infinity",
                         value);
-            case "millis" -> seconds(value);
+            case "millis" -> millisToSeconds(value);
             case "decimal" ->
                 check(
                         DECIMAL.matcher(value).matches(),
@@ -80,23 +80,23 @@ final class ValueType {
         };
     }
 
-    private static String seconds(String value) {
+    private static String millisToSeconds(String value) {
         check(NUMBER.matcher(value).matches(), value, "is not a number of milliseconds", value);
-        return String.valueOf((Long.parseLong(value) + MILLIS - 1) / MILLIS);
+        return String.valueOf((Long.parseLong(value) + MILLIS_PER_SECOND - 1) / MILLIS_PER_SECOND);
     }
 
     private static boolean isAddress(String value) {
-        var parts = ADDRESS.matcher(value);
-        if (!parts.matches()) {
+        var matcher = ADDRESS.matcher(value);
+        if (!matcher.matches()) {
             return false;
         }
-        int port = Integer.parseInt(parts.group(2));
+        int port = Integer.parseInt(matcher.group(2));
         return port > 0 && port <= Values.PORT_MAX;
     }
 
-    private static String check(boolean isValid, String value, String fault, String converted) {
+    private static String check(boolean isValid, String value, String errorMessage, String converted) {
         if (!isValid) {
-            throw new IllegalArgumentException("'" + value + "' " + fault);
+            throw new IllegalArgumentException("'" + value + "' " + errorMessage);
         }
         return converted;
     }

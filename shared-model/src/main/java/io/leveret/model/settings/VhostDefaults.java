@@ -31,10 +31,10 @@ public final class VhostDefaults {
     private static final String POLICIES = "default_policies.operator";
     private static final String LIMITS = "default_limits.vhosts";
     private static final String USERS = "default_users";
-    private static final String VHOSTS = "vhost_pattern";
-    private static final String QUEUES = "queue_pattern";
-    private static final String EVERYTHING = ".*";
-    private static final Map<String, String> MEMBERS = Map.of(
+    private static final String VHOST_PATTERN = "vhost_pattern";
+    private static final String QUEUE_PATTERN = "queue_pattern";
+    private static final String MATCH_ALL = ".*";
+    private static final Map<String, String> ATTRIBUTES_BY_KIND = Map.of(
             POLICIES,
             "vhost_pattern|queue_pattern|expires|message_ttl|max_length|max_length_bytes|max_in_memory_bytes"
                     + "|max_in_memory_length|delivery_limit|classic_queues.ha_mode|classic_queues.ha_params"
@@ -45,7 +45,7 @@ public final class VhostDefaults {
             "vhost_pattern|password|configure|write|read|tags");
 
     private static final Pattern DURATION_PART = Pattern.compile("([0-9]{1,9})(ms|[smhdwf])");
-    private static final Map<String, Long> MILLIS = Map.of(
+    private static final Map<String, Long> MILLIS_BY_UNIT = Map.of(
             "ms",
             1L,
             "s",
@@ -86,147 +86,150 @@ public final class VhostDefaults {
                 throw new IllegalArgumentException(parts[0].strip() + ": " + e.getMessage(), e);
             }
         });
-        defaults.faults().forEach((key, fault) -> {
-            throw new IllegalArgumentException(key + ": " + fault);
+        defaults.validate().forEach((key, error) -> {
+            throw new IllegalArgumentException(key + ": " + error);
         });
         return defaults;
     }
 
     /** @throws IllegalArgumentException its message continues the key */
     void put(String key, String value) {
-        String kind = MEMBERS.keySet().stream()
+        String kind = ATTRIBUTES_BY_KIND.keySet().stream()
                 .filter(each -> key.startsWith(each + "."))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("unknown"));
-        String members = Objects.requireNonNull(MEMBERS.get(kind));
-        Matcher parts = Pattern.compile("(.+?)\\.(" + members + ")").matcher(key.substring(kind.length() + 1));
-        if (!parts.matches()) {
+        String attributes = Objects.requireNonNull(ATTRIBUTES_BY_KIND.get(kind));
+        Matcher matcher = Pattern.compile("(.+?)\\.(" + attributes + ")").matcher(key.substring(kind.length() + 1));
+        if (!matcher.matches()) {
             throw new IllegalArgumentException(
-                    "unknown key. Write " + kind + ".NAME. and one of " + members.replace("|", ", "));
+                    "unknown key. Write " + kind + ".NAME. and one of " + attributes.replace("|", ", "));
         }
-        String member = parts.group(2).replace("classic_queues.", "").replaceFirst("^pattern", VHOSTS);
-        named(kind)
-                .computeIfAbsent(parts.group(1), name -> new HashMap<>())
-                .put(member, convert(member, member.equals("password") ? value : value.strip()));
+        String attribute = matcher.group(2).replace("classic_queues.", "").replaceFirst("^pattern", VHOST_PATTERN);
+        entriesOfKind(kind)
+                .computeIfAbsent(matcher.group(1), name -> new HashMap<>())
+                .put(attribute, convert(attribute, attribute.equals("password") ? value : value.strip()));
     }
 
-    private static Object convert(String member, String value) {
-        return switch (member) {
+    private static Object convert(String attribute, String value) {
+        return switch (attribute) {
             case "password", "tags", "ha_mode", "ha_sync_mode" -> value;
-            case VHOSTS, QUEUES, "configure", "write", "read" -> {
-                PolicyValidation.checkPattern(value).ifPresent(fault -> {
+            case VHOST_PATTERN, QUEUE_PATTERN, "configure", "write", "read" -> {
+                PolicyValidation.checkPattern(value).ifPresent(error -> {
                     throw new IllegalArgumentException("'" + value + "' is not a regular expression");
                 });
                 yield value;
             }
-            case "ha_params" -> value.matches("[0-9]+") ? number(value) : words(value);
-            case "expires", "message_ttl" -> value.matches("[0-9]+") ? number(value) : millis(value);
+            case "ha_params" -> value.matches("[0-9]+") ? parseNumber(value) : splitList(value);
+            case "expires", "message_ttl" -> value.matches("[0-9]+") ? parseNumber(value) : parseDuration(value);
             // Unlike the memory and disk limits, these take MB for 2^20.
             case "max_length_bytes", "max_in_memory_bytes" ->
                 ByteSize.parse(value.replaceFirst("(?i)([kmg])b$", "$1i"))
                         .orElseThrow(() -> new IllegalArgumentException("'" + value + "' is not a size such as 512MB"));
-            default -> number(value);
+            default -> parseNumber(value);
         };
     }
 
-    private static Long number(String value) {
+    private static Long parseNumber(String value) {
         return Long.valueOf(ValueType.convert("number", value));
     }
 
-    private static List<String> words(String list) {
+    private static List<String> splitList(String list) {
         return Stream.of(list.split(","))
                 .map(String::strip)
                 .filter(each -> !each.isEmpty())
                 .toList();
     }
 
-    private static Long millis(String duration) {
+    private static Long parseDuration(String duration) {
         if (!duration.matches("(" + DURATION_PART + "){1,7}")) {
             throw new IllegalArgumentException("'" + duration + "' is not a duration such as 1h30m");
         }
         return DURATION_PART
                 .matcher(duration)
                 .results()
-                .mapToLong(part -> Long.parseLong(part.group(1)) * Objects.requireNonNull(MILLIS.get(part.group(2))))
+                .mapToLong(part ->
+                        Long.parseLong(part.group(1)) * Objects.requireNonNull(MILLIS_BY_UNIT.get(part.group(2))))
                 .sum();
     }
 
     /** What is wrong with whole policies and users, by the beginning of their keys. */
-    Map<String, String> faults() {
-        Map<String, String> faults = new TreeMap<>();
-        VhostName any = new VhostName("/");
-        named(POLICIES)
-                .forEach((name, members) -> PolicyValidation.checkOperator(policy(any, name, members))
-                        .ifPresent(fault ->
-                                faults.put(POLICIES + "." + name, fault.strip().replaceAll("\\s+", " "))));
-        named(USERS).forEach((name, members) -> {
+    Map<String, String> validate() {
+        Map<String, String> errors = new TreeMap<>();
+        VhostName placeholderVhost = new VhostName("/");
+        entriesOfKind(POLICIES)
+                .forEach((name, attributes) -> PolicyValidation.checkOperator(
+                                policy(placeholderVhost, name, attributes))
+                        .ifPresent(error ->
+                                errors.put(POLICIES + "." + name, error.strip().replaceAll("\\s+", " "))));
+        entriesOfKind(USERS).forEach((name, attributes) -> {
             try {
-                user(any, name, members);
+                user(placeholderVhost, name, attributes);
             } catch (IllegalArgumentException e) {
-                faults.put(USERS + "." + name, String.valueOf(e.getMessage()));
+                errors.put(USERS + "." + name, String.valueOf(e.getMessage()));
             }
         });
-        return faults;
+        return errors;
     }
 
     public List<PolicyDefinition> operatorPolicies(VhostName vhost) {
         List<PolicyDefinition> policies = new ArrayList<>();
-        matching(POLICIES, vhost).forEach((name, members) -> policies.add(policy(vhost, name, members)));
+        matchingEntries(POLICIES, vhost).forEach((name, attributes) -> policies.add(policy(vhost, name, attributes)));
         return policies;
     }
 
     /** Those of the first matching entry, by name. */
     public Map<String, Object> limits(VhostName vhost) {
         Optional<Map<String, Object>> first =
-                matching(LIMITS, vhost).values().stream().findFirst();
+                matchingEntries(LIMITS, vhost).values().stream().findFirst();
         return first.map(VhostDefaults::definition).orElse(Map.of());
     }
 
     public List<User> users(VhostName vhost) {
         List<User> users = new ArrayList<>();
-        matching(USERS, vhost).forEach((name, members) -> users.add(user(vhost, name, members)));
+        matchingEntries(USERS, vhost).forEach((name, attributes) -> users.add(user(vhost, name, attributes)));
         return users;
     }
 
-    private Map<String, Map<String, Object>> named(String kind) {
+    private Map<String, Map<String, Object>> entriesOfKind(String kind) {
         return Objects.requireNonNull(entries.get(kind));
     }
 
-    private Map<String, Map<String, Object>> matching(String kind, VhostName vhost) {
-        Map<String, Map<String, Object>> found = new TreeMap<>(named(kind));
-        found.values()
-                .removeIf(members ->
-                        !BoundedPattern.compile(pattern(members, VHOSTS)).isIn(vhost.value()));
-        return found;
+    private Map<String, Map<String, Object>> matchingEntries(String kind, VhostName vhost) {
+        Map<String, Map<String, Object>> matches = new TreeMap<>(entriesOfKind(kind));
+        matches.values()
+                .removeIf(attributes -> !BoundedPattern.compile(pattern(attributes, VHOST_PATTERN))
+                        .isIn(vhost.value()));
+        return matches;
     }
 
-    private static String pattern(Map<String, Object> members, String member) {
-        return members.getOrDefault(member, EVERYTHING).toString();
+    private static String pattern(Map<String, Object> attributes, String attribute) {
+        return attributes.getOrDefault(attribute, MATCH_ALL).toString();
     }
 
-    private static Map<String, Object> definition(Map<String, Object> members) {
+    private static Map<String, Object> definition(Map<String, Object> attributes) {
         Map<String, Object> definition = new TreeMap<>();
-        members.forEach((member, value) -> {
-            if (!member.equals(VHOSTS) && !member.equals(QUEUES)) {
-                definition.put(member.replace('_', '-'), value);
+        attributes.forEach((attribute, value) -> {
+            if (!attribute.equals(VHOST_PATTERN) && !attribute.equals(QUEUE_PATTERN)) {
+                definition.put(attribute.replace('_', '-'), value);
             }
         });
         return definition;
     }
 
-    private static PolicyDefinition policy(VhostName vhost, String name, Map<String, Object> members) {
-        return new PolicyDefinition(vhost, name, pattern(members, QUEUES), ApplyTo.ALL, 0, definition(members));
+    private static PolicyDefinition policy(VhostName vhost, String name, Map<String, Object> attributes) {
+        return new PolicyDefinition(
+                vhost, name, pattern(attributes, QUEUE_PATTERN), ApplyTo.ALL, 0, definition(attributes));
     }
 
-    private static User user(VhostName vhost, String name, Map<String, Object> members) {
+    private static User user(VhostName vhost, String name, Map<String, Object> attributes) {
         return new User(
-                (String) members.get("password"),
-                words(members.getOrDefault("tags", "").toString()),
+                (String) attributes.get("password"),
+                splitList(attributes.getOrDefault("tags", "").toString()),
                 new PermissionDefinition(
                         new UserName(name),
                         vhost,
-                        pattern(members, "configure"),
-                        pattern(members, "write"),
-                        pattern(members, "read")));
+                        pattern(attributes, "configure"),
+                        pattern(attributes, "write"),
+                        pattern(attributes, "read")));
     }
 }

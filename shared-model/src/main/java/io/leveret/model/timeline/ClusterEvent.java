@@ -24,22 +24,22 @@ public enum ClusterEvent {
     SYNC("mirrors on %s"),
     MERGE("merge from %s");
 
-    private final String sentence;
+    private final String template;
 
-    ClusterEvent(String sentence) {
-        this.sentence = sentence;
+    ClusterEvent(String template) {
+        this.template = template;
     }
 
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** @param word may be one of a later release */
-    static String text(String word, String node) {
+    /** @param eventName may be one of a later release */
+    static String format(String eventName, String node) {
         return Stream.of(values())
-                .filter(each -> each.word().equals(word))
-                .map(each -> each.sentence.replace("%s", node))
+                .filter(event -> event.word().equals(eventName))
+                .map(event -> event.template.replace("%s", node))
                 .findAny()
-                .orElse("node " + node + ": " + word);
+                .orElse("node " + node + ": " + eventName);
     }
 }

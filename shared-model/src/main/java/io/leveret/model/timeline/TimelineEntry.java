@@ -43,10 +43,10 @@ public record TimelineEntry(
     }
 
     /** The same entry, with only the queues of these vhosts. */
-    public TimelineEntry within(Predicate<String> vhosts) {
-        List<QueueSet> some =
-                queues.stream().filter(each -> vhosts.test(each.vhost())).toList();
-        return new TimelineEntry(id, order, time, topic, author, action, result, some);
+    public TimelineEntry within(Predicate<String> vhostFilter) {
+        List<QueueSet> visibleQueues =
+                queues.stream().filter(set -> vhostFilter.test(set.vhost())).toList();
+        return new TimelineEntry(id, order, time, topic, author, action, result, visibleQueues);
     }
 
     /**
@@ -77,16 +77,16 @@ public record TimelineEntry(
      * @param vhost empty for an object of the whole cluster
      */
     public record Action(String verb, String kind, String vhost, String name) {
-        private static final int WORD_CHARS_MAX = 100;
-        private static final int VHOST_CHARS_MAX = 255;
-        private static final int NAME_CHARS_MAX = 2_000;
+        private static final int MAX_KEYWORD_CHARS = 100;
+        private static final int MAX_VHOST_CHARS = 255;
+        private static final int MAX_NAME_CHARS = 2_000;
 
         /** A refused request may have a name of any length. */
         public Action {
-            verb = cut(verb, WORD_CHARS_MAX);
-            kind = cut(kind, WORD_CHARS_MAX);
-            vhost = cut(vhost, VHOST_CHARS_MAX);
-            name = cut(name, NAME_CHARS_MAX);
+            verb = truncate(verb, MAX_KEYWORD_CHARS);
+            kind = truncate(kind, MAX_KEYWORD_CHARS);
+            vhost = truncate(vhost, MAX_VHOST_CHARS);
+            name = truncate(name, MAX_NAME_CHARS);
         }
     }
 
@@ -106,18 +106,18 @@ public record TimelineEntry(
         /** Stands for an object that may have existed. Undo must not take it for one that did not. */
         public static final String NOT_STORED = "{\"state\":\"(too large or unreadable, not stored)\"}";
 
-        private static final int REASON_CHARS_MAX = 2_000;
+        private static final int MAX_REASON_CHARS = 2_000;
 
         public Result {
             Objects.requireNonNull(outcome);
-            reason = reason == null ? null : cut(reason, REASON_CHARS_MAX);
+            reason = reason == null ? null : truncate(reason, MAX_REASON_CHARS);
         }
     }
 
-    private static String cut(String text, int charsMax) {
-        if (text.length() <= charsMax) {
+    private static String truncate(String text, int maxChars) {
+        if (text.length() <= maxChars) {
             return text;
         }
-        return text.substring(0, Character.isHighSurrogate(text.charAt(charsMax - 1)) ? charsMax - 1 : charsMax);
+        return text.substring(0, Character.isHighSurrogate(text.charAt(maxChars - 1)) ? maxChars - 1 : maxChars);
     }
 }

@@ -17,10 +17,10 @@ public final class TimelineText {
                     + (hasVhost ? " in " + action.vhost() : "");
         }
         Map<String, Integer> counts = new LinkedHashMap<>();
-        entry.queues().forEach(each -> counts.merge(each.effect(), each.count(), Integer::sum));
+        entry.queues().forEach(set -> counts.merge(set.effect(), set.count(), Integer::sum));
         String effects = counts.entrySet().stream()
                 .map(each -> QueueSet.text(each.getKey(), each.getValue()))
                 .collect(Collectors.joining(", "));
-        return ClusterEvent.text(action.verb(), action.name()) + (effects.isEmpty() ? "" : ": " + effects);
+        return ClusterEvent.format(action.verb(), action.name()) + (effects.isEmpty() ? "" : ": " + effects);
     }
 }

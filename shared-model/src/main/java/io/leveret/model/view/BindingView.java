@@ -28,14 +28,14 @@ public record BindingView(
     public static final String TO_QUEUE = "queue";
     public static final String TO_EXCHANGE = "exchange";
 
-    private static final String MARK = "~";
+    private static final String HASH_SEPARATOR = "~";
 
     /** The key of a binding with these properties. */
     public static String propertiesKey(String routingKey, Map<String, Object> arguments) {
         if (arguments.isEmpty()) {
-            return routingKey.isEmpty() ? MARK : quoted(routingKey);
+            return routingKey.isEmpty() ? HASH_SEPARATOR : encode(routingKey);
         }
-        return quoted(routingKey) + MARK + hash(arguments);
+        return encode(routingKey) + HASH_SEPARATOR + hash(arguments);
     }
 
     /**
@@ -46,21 +46,21 @@ public record BindingView(
         if (segment.equals(propertiesKey) || (arguments.isEmpty() && segment.equals(routingKey))) {
             return true;
         }
-        int mark = segment.lastIndexOf(MARK);
-        String key = mark < 0 ? segment : segment.substring(0, mark);
-        String hash = mark < 0 ? "" : segment.substring(mark + 1);
+        int separatorIndex = segment.lastIndexOf(HASH_SEPARATOR);
+        String key = separatorIndex < 0 ? segment : segment.substring(0, separatorIndex);
+        String hash = separatorIndex < 0 ? "" : segment.substring(separatorIndex + 1);
         boolean isHashEqual = hash.equals(arguments.isEmpty() ? "" : hash(arguments));
-        return isHashEqual && (key.equals(routingKey) || unquoted(key).equals(routingKey));
+        return isHashEqual && (key.equals(routingKey) || decode(key).equals(routingKey));
     }
 
-    private static String quoted(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace(MARK, "%7E");
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace(HASH_SEPARATOR, "%7E");
     }
 
-    private static String unquoted(String text) {
+    private static String decode(String text) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException badEscape) {
+        } catch (IllegalArgumentException e) {
             return text;
         }
     }

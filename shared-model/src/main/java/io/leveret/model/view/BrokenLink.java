@@ -9,8 +9,10 @@ public record BrokenLink(String node, String peer, String cause) {
             "Repair the network between them, or stop one of the two. Until then, stop no other node.";
 
     /** Sorts the two names, so that both nodes report the same link. */
-    public static BrokenLink between(String one, String other, String cause) {
-        return one.compareTo(other) < 0 ? new BrokenLink(one, other, cause) : new BrokenLink(other, one, cause);
+    public static BrokenLink between(String first, String second, String cause) {
+        return first.compareTo(second) < 0
+                ? new BrokenLink(first, second, cause)
+                : new BrokenLink(second, first, cause);
     }
 
     public boolean involves(String name) {

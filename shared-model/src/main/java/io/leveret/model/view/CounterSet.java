@@ -21,7 +21,7 @@ public record CounterSet(Map<String, Count> counts) {
         Map<String, Count> counts = new LinkedHashMap<>();
         json.forEach((name, value) -> {
             if (value instanceof Number total) {
-                counts.put(name, new Count(total.longValue(), Rate.in(json.get(name + DETAILS))));
+                counts.put(name, new Count(total.longValue(), Rate.fromDetails(json.get(name + DETAILS))));
             }
         });
         return new CounterSet(counts);

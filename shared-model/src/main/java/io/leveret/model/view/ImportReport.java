@@ -22,25 +22,25 @@ public record ImportReport(
         List<ImportedObject> objects,
         int omitted) {
     /** Nobody reads more lines. It holds for each result, so that the notes of one cannot hide those of another. */
-    private static final int LISTED_MAX = 1_000;
+    private static final int MAX_LISTED = 1_000;
 
     /** The report of all objects in a file. */
-    public static ImportReport of(boolean isImported, List<ImportedObject> all) {
-        List<ImportedObject> sorted = all.stream()
+    public static ImportReport of(boolean isImported, List<ImportedObject> allObjects) {
+        List<ImportedObject> sorted = allObjects.stream()
                 .sorted(Comparator.comparing(ImportedObject::result).reversed())
                 .toList();
         Map<String, Integer> counts = new LinkedHashMap<>();
-        sorted.forEach(each -> counts.merge(each.result().word(), 1, Integer::sum));
+        sorted.forEach(object -> counts.merge(object.result().word(), 1, Integer::sum));
         List<ImportedObject> listed = sorted.stream()
                 .map(ImportedObject::result)
                 .distinct()
                 .flatMap(result -> sorted.stream()
-                        .filter(each -> each.result() == result)
-                        .filter(each ->
-                                all.size() <= LISTED_MAX || !each.notes().isEmpty())
-                        .limit(LISTED_MAX))
+                        .filter(object -> object.result() == result)
+                        .filter(object -> allObjects.size() <= MAX_LISTED
+                                || !object.notes().isEmpty())
+                        .limit(MAX_LISTED))
                 .toList();
-        return new ImportReport(isImported, counts, listed, all.size() - listed.size());
+        return new ImportReport(isImported, counts, listed, allObjects.size() - listed.size());
     }
 
     /** The counts for people, such as "1 skipped, 12 created". */
@@ -48,14 +48,14 @@ public record ImportReport(
         return counts.isEmpty()
                 ? "no objects"
                 : counts.entrySet().stream()
-                        .map(each -> each.getValue() + " " + each.getKey())
+                        .map(entry -> entry.getValue() + " " + entry.getKey())
                         .collect(Collectors.joining(", "));
     }
 
     /** A line for each object with notes. */
     public List<String> remarks() {
         return objects.stream()
-                .filter(each -> !each.notes().isEmpty())
+                .filter(object -> !object.notes().isEmpty())
                 .map(ImportedObject::line)
                 .toList();
     }
@@ -63,7 +63,7 @@ public record ImportReport(
     /** A line for each object that is refused. */
     public List<String> faults() {
         return objects.stream()
-                .filter(each -> each.result() == Result.REFUSED)
+                .filter(object -> object.result() == Result.REFUSED)
                 .map(ImportedObject::line)
                 .toList();
     }

@@ -27,8 +27,9 @@ public record MemberView(
         @JsonProperty("set_aside") @Nullable SetAsideSummary setAside) {
 
     /** This with what was found out by asking the node. */
-    public MemberView found(String inState, @Nullable String withVersion, List<String> waiting) {
-        return new MemberView(name, control, role, raft, withVersion, boot, inState, isDrained, waiting, setAside);
+    public MemberView found(String reportedState, @Nullable String reportedVersion, List<String> reportedWaits) {
+        return new MemberView(
+                name, control, role, raft, reportedVersion, boot, reportedState, isDrained, reportedWaits, setAside);
     }
 
     /** This with the messages that the node has set aside. */

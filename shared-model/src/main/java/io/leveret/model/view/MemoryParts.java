@@ -7,7 +7,7 @@ import java.util.Map;
 /** The parts of a node's memory that monitoring tools expect. */
 public final class MemoryParts {
     /** Java has one heap for all of these, or they do not exist. */
-    private static final List<String> NOT_APART = List.of(
+    private static final List<String> UNMEASURED_CATEGORIES = List.of(
             "connection_readers",
             "connection_writers",
             "connection_channels",
@@ -34,23 +34,26 @@ public final class MemoryParts {
 
     /** The measured parts, and 0 for each other one, so that their sum stays right. */
     public static Map<String, Object> completed(Map<String, Object> measured) {
-        Map<String, Object> all = new LinkedHashMap<>(measured);
-        NOT_APART.forEach(part -> all.putIfAbsent(part, 0));
-        return all;
+        Map<String, Object> breakdown = new LinkedHashMap<>(measured);
+        UNMEASURED_CATEGORIES.forEach(category -> breakdown.putIfAbsent(category, 0));
+        return breakdown;
     }
 
     /** Each part in percent of their sum, rounded up. */
     public static Map<String, Object> percentages(Map<String, Object> measured) {
-        Map<String, Double> parts = new LinkedHashMap<>();
-        completed(measured).forEach((part, value) -> {
+        Map<String, Double> bytesByCategory = new LinkedHashMap<>();
+        completed(measured).forEach((category, value) -> {
             if (value instanceof Number bytes) {
-                parts.put(part, bytes.doubleValue());
+                bytesByCategory.put(category, bytes.doubleValue());
             }
         });
         double sum = Math.max(
-                1, parts.values().stream().mapToDouble(Double::doubleValue).sum());
-        Map<String, Object> shares = new LinkedHashMap<>(Map.of("total", 100));
-        parts.forEach((part, bytes) -> shares.put(part, (int) Math.ceil(100 * bytes / sum)));
-        return shares;
+                1,
+                bytesByCategory.values().stream()
+                        .mapToDouble(Double::doubleValue)
+                        .sum());
+        Map<String, Object> percentages = new LinkedHashMap<>(Map.of("total", 100));
+        bytesByCategory.forEach((category, bytes) -> percentages.put(category, (int) Math.ceil(100 * bytes / sum)));
+        return percentages;
     }
 }

@@ -32,15 +32,15 @@ public record MessageStats(Map<Counter, Count> counts) {
         REDELIVER("redeliver"),
         RETURN_UNROUTABLE("return_unroutable");
 
-        private final String word;
+        private final String jsonName;
 
-        Counter(String word) {
-            this.word = word;
+        Counter(String jsonName) {
+            this.jsonName = jsonName;
         }
 
         /** As written in JSON. */
         public String word() {
-            return word;
+            return jsonName;
         }
     }
 
@@ -70,8 +70,9 @@ public record MessageStats(Map<Counter, Count> counts) {
     public static MessageStats fromJson(Map<String, Object> json) {
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
         for (Counter counter : Counter.values()) {
-            if (json.get(counter.word) instanceof Number total) {
-                counts.put(counter, new Count(total.longValue(), Rate.in(json.get(counter.word + DETAILS))));
+            if (json.get(counter.jsonName) instanceof Number total) {
+                counts.put(
+                        counter, new Count(total.longValue(), Rate.fromDetails(json.get(counter.jsonName + DETAILS))));
             }
         }
         return new MessageStats(counts);
@@ -82,8 +83,8 @@ public record MessageStats(Map<Counter, Count> counts) {
     public Map<String, Object> toJson() {
         Map<String, Object> json = new LinkedHashMap<>();
         counts.forEach((counter, count) -> {
-            json.put(counter.word, count.total());
-            json.put(counter.word + DETAILS, count.rate());
+            json.put(counter.jsonName, count.total());
+            json.put(counter.jsonName + DETAILS, count.rate());
         });
         return json;
     }

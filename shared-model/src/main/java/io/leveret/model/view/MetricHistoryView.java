@@ -32,17 +32,17 @@ public record MetricHistoryView(Map<String, List<@Nullable Double>> figures) {
      * up. Other objects are on one node at a time, but two nodes know the step in which a queue has moved.
      */
     public MetricHistoryView with(MetricHistoryView other, Kind kind) {
-        Map<String, List<@Nullable Double>> joined = new LinkedHashMap<>(figures);
-        other.figures.forEach((name, values) -> joined.merge(name, values, (a, b) -> joined(a, b, kind)));
-        return new MetricHistoryView(joined);
+        Map<String, List<@Nullable Double>> merged = new LinkedHashMap<>(figures);
+        other.figures.forEach((name, values) -> merged.merge(name, values, (a, b) -> mergeSeries(a, b, kind)));
+        return new MetricHistoryView(merged);
     }
 
-    private static List<@Nullable Double> joined(
-            List<@Nullable Double> these, List<@Nullable Double> those, Kind kind) {
+    private static List<@Nullable Double> mergeSeries(
+            List<@Nullable Double> first, List<@Nullable Double> second, Kind kind) {
         List<@Nullable Double> values = new ArrayList<>();
-        for (int i = 0; i < these.size(); i++) {
-            Double a = these.get(i);
-            Double b = those.get(i);
+        for (int i = 0; i < first.size(); i++) {
+            Double a = first.get(i);
+            Double b = second.get(i);
             if (a == null || b == null) {
                 values.add(a == null ? b : a);
             } else {

@@ -27,7 +27,8 @@ public record MigrationReport(
     /** A sentence on the queues that get another policy or fewer mirrors here; empty if there is none. */
     public String policyWarning() {
         long queues = findings.stream()
-                .filter(each -> each.kind().equals("queues") && each.result().equals(MigrationFinding.DIFFERENT))
+                .filter(finding ->
+                        finding.kind().equals("queues") && finding.result().equals(MigrationFinding.DIFFERENT))
                 .count();
         return queues == 0
                 ? ""

@@ -79,8 +79,8 @@ public record QueueView(
         }
         List<ReplicaView> replicas = replication.replicas();
         replicas.stream()
-                .filter(each -> each.isRunning() && each.role().equals(ReplicaView.LEADER))
-                .forEach(each -> fields.put("leader", each.node()));
+                .filter(replica -> replica.isRunning() && replica.role().equals(ReplicaView.LEADER))
+                .forEach(replica -> fields.put("leader", replica.node()));
         fields.put("members", replicas.stream().map(ReplicaView::node).toList());
         fields.put(
                 "online",

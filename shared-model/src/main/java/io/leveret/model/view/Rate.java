@@ -32,7 +32,7 @@ public record Rate(double rate, @Nullable Samples samples) {
     /** Reads the JSON form. */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static Rate fromJson(Map<String, Object> json) {
-        return in(json);
+        return fromDetails(json);
     }
 
     /** The JSON form, with the mean and the mean change of the samples, as RabbitMQ has it. */
@@ -50,7 +50,7 @@ public record Rate(double rate, @Nullable Samples samples) {
     }
 
     /** The {@code …_details} object as it was read from JSON; the rate 0 when there is none. */
-    static Rate in(@Nullable Object details) {
+    static Rate fromDetails(@Nullable Object details) {
         if (!(details instanceof Map<?, ?> map)) {
             return ZERO;
         }

@@ -22,9 +22,9 @@ public record SafetyView(
         @JsonProperty("needs_sync") boolean needsSync) {
 
     public static SafetyView of(SafetyReason reason, Map<String, Effect> ifLost, boolean needsSync) {
-        Map<String, String> words = new TreeMap<>();
-        ifLost.forEach((node, effect) -> words.put(node, effect.word()));
-        return new SafetyView(reason.verdict().word(), reason.word(), words, needsSync);
+        Map<String, String> effectNames = new TreeMap<>();
+        ifLost.forEach((node, effect) -> effectNames.put(node, effect.word()));
+        return new SafetyView(reason.verdict().word(), reason.word(), effectNames, needsSync);
     }
 
     public SafetyReason knownReason() {
@@ -36,9 +36,9 @@ public record SafetyView(
 
     /** An effect of a later release must not read as harmless. */
     public Effect effectOfLosing(String node) {
-        String word = ifLost.getOrDefault(node, Effect.NONE.word());
+        String effectName = ifLost.getOrDefault(node, Effect.NONE.word());
         return Arrays.stream(Effect.values())
-                .filter(each -> each.name().equalsIgnoreCase(word))
+                .filter(effect -> effect.name().equalsIgnoreCase(effectName))
                 .findFirst()
                 .orElse(Effect.STOPS);
     }

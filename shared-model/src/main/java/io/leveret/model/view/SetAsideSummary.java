@@ -10,10 +10,10 @@ import java.util.List;
 public record SetAsideSummary(int queues, long messages, List<SetAsideView> first) {
     public static final int NAMED_MAX = 10;
 
-    public static SetAsideSummary of(List<SetAsideView> all) {
+    public static SetAsideSummary of(List<SetAsideView> entries) {
         return new SetAsideSummary(
-                all.size(),
-                all.stream().mapToLong(SetAsideView::messages).sum(),
-                all.stream().limit(NAMED_MAX).toList());
+                entries.size(),
+                entries.stream().mapToLong(SetAsideView::messages).sum(),
+                entries.stream().limit(NAMED_MAX).toList());
     }
 }

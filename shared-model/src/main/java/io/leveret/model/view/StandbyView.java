@@ -92,8 +92,8 @@ public record StandbyView(
         return new StandbyView(vhost, role, source, link, null, followers, warning, setAside, promoted);
     }
 
-    public StandbyView with(List<Follower> heard, @Nullable String bothActive) {
-        return new StandbyView(vhost, role, source, link, queues, heard, bothActive, setAside, promoted);
+    public StandbyView with(List<Follower> newFollowers, @Nullable String bothActiveWarning) {
+        return new StandbyView(vhost, role, source, link, queues, newFollowers, bothActiveWarning, setAside, promoted);
     }
 
     /** A link that has no other reason names them. */
@@ -106,7 +106,7 @@ public record StandbyView(
 
     /** The notice becomes the reason of a link that has no other. */
     public StandbyView withNotice(String notice) {
-        Link told = link == null || link.reason != null
+        Link updatedLink = link == null || link.reason != null
                 ? link
                 : new Link(
                         link.node,
@@ -117,6 +117,6 @@ public record StandbyView(
                         notice,
                         link.switchover,
                         link.switchoverError);
-        return new StandbyView(vhost, role, source, told, queues, followers, warning, setAside, promoted);
+        return new StandbyView(vhost, role, source, updatedLink, queues, followers, warning, setAside, promoted);
     }
 }

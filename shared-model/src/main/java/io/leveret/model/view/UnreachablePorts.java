@@ -16,7 +16,7 @@ public record UnreachablePorts(String from, String to, String host, List<Port> p
     public String describe() {
         return from + " cannot reach " + to + " at " + host + (ports.size() == 1 ? ", port " : ", ports ")
                 + ports.stream()
-                        .map(each -> each.port + " (" + each.protocol + ")")
+                        .map(port -> port.port + " (" + port.protocol + ")")
                         .collect(Collectors.joining(", "))
                 + ": " + reason;
     }

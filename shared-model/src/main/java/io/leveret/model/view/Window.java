@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Window(int ageSeconds, int everySeconds) {
     /** RabbitMQ's pages ask for at most 60. */
-    private static final int SAMPLES_MAX = 1_000;
+    private static final int MAX_SAMPLES = 1_000;
 
     public Window {
-        if (ageSeconds < 1 || everySeconds < 1 || ageSeconds / everySeconds >= SAMPLES_MAX) {
+        if (ageSeconds < 1 || everySeconds < 1 || ageSeconds / everySeconds >= MAX_SAMPLES) {
             throw new IllegalArgumentException(
                     "the sample age and interval must be whole seconds, 1 or more, and give at most 1,000 samples");
         }
@@ -56,9 +56,9 @@ public record Window(int ageSeconds, int everySeconds) {
      *
      * @throws IllegalArgumentException if one is not a whole number, or out of range
      */
-    public static @Nullable Window in(Map<String, String> query, Figures figures) {
-        String age = query.get(figures.age());
-        String interval = query.get(figures.interval());
+    public static @Nullable Window in(Map<String, String> query, Figures group) {
+        String age = query.get(group.age());
+        String interval = query.get(group.interval());
         if (age == null || interval == null) {
             return null;
         }
@@ -66,7 +66,7 @@ public record Window(int ageSeconds, int everySeconds) {
             return new Window(Integer.parseInt(age), Integer.parseInt(interval));
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
-                    figures.age() + " and " + figures.interval() + " must be whole numbers of seconds", e);
+                    group.age() + " and " + group.interval() + " must be whole numbers of seconds", e);
         }
     }
 }

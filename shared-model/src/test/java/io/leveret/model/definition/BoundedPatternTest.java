@@ -204,7 +204,7 @@ class BoundedPatternTest {
                 LinearPattern linear = new LinearPattern(expression);
                 for (String name : List.of("", "a", "ab\r\n", "🐇🐇", "🐇\u1c80ß")) {
                     pattern.isIn(name);
-                    linear.isIn(name);
+                    linear.search(name);
                 }
             }
         }

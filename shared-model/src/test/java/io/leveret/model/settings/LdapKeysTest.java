@@ -12,13 +12,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LdapKeysTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private RabbitMqSettings read(String conf, String terms) throws IOException {
-        Files.writeString(folder.resolve("rabbitmq.conf"), conf);
-        Files.writeString(folder.resolve("advanced.config"), "[{rabbitmq_auth_backend_ldap, [" + terms + "]}].");
-        Files.writeString(folder.resolve("enabled_plugins"), "[rabbitmq_prometheus, rabbitmq_auth_backend_ldap].");
-        return RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", folder.toString()), "mq1");
+        Files.writeString(directory.resolve("rabbitmq.conf"), conf);
+        Files.writeString(directory.resolve("advanced.config"), "[{rabbitmq_auth_backend_ldap, [" + terms + "]}].");
+        Files.writeString(directory.resolve("enabled_plugins"), "[rabbitmq_prometheus, rabbitmq_auth_backend_ldap].");
+        return RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", directory.toString()), "mq1");
     }
 
     @Test

@@ -16,12 +16,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** RabbitMQ's files let in nobody whom they keep out there. */
 class ListenerResolverTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** @param file its lines, with semicolons between them */
     private RabbitMqSettings read(String file, String variable) throws IOException {
-        Files.writeString(folder.resolve("rabbitmq.conf"), file.replace(';', '\n'));
-        Map<String, String> environment = new HashMap<>(Map.of("LEVERET_CONFIG_DIR", folder.toString()));
+        Files.writeString(directory.resolve("rabbitmq.conf"), file.replace(';', '\n'));
+        Map<String, String> environment = new HashMap<>(Map.of("LEVERET_CONFIG_DIR", directory.toString()));
         if (!variable.isEmpty()) {
             environment.put(variable.split("=")[0], variable.split("=")[1]);
         }
@@ -108,7 +108,7 @@ class ListenerResolverTest {
 
     @Test
     void metricsThatRabbitMqWouldNotServeAreNamedInTheLog() throws IOException {
-        Files.writeString(folder.resolve("enabled_plugins"), "[rabbitmq_management].");
+        Files.writeString(directory.resolve("enabled_plugins"), "[rabbitmq_management].");
 
         assertThat(read("", "").remarks()).singleElement().asString().contains("15692", "without a login");
         assertThat(read("prometheus.tcp.listener = none", "").remarks()).isEmpty();

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RabbitMqSettingsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Map<String, String> environment = new HashMap<>();
 
     @BeforeEach
-    void useFolder() {
-        environment.put("LEVERET_CONFIG_DIR", folder.toString());
+    void useDirectory() {
+        environment.put("LEVERET_CONFIG_DIR", directory.toString());
     }
 
     private RabbitMqSettings read() {
@@ -28,7 +28,7 @@ class RabbitMqSettingsTest {
     }
 
     private void write(String name, String text) throws IOException {
-        Path file = folder.resolve(name);
+        Path file = directory.resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);
     }
@@ -343,7 +343,8 @@ class RabbitMqSettingsTest {
     @Test
     void variablesOfImagesCount() throws IOException {
         write("password", "tea#and=biscuits \"hot\"\n");
-        environment.put("RABBITMQ_DEFAULT_PASS_FILE", folder.resolve("password").toString());
+        environment.put(
+                "RABBITMQ_DEFAULT_PASS_FILE", directory.resolve("password").toString());
         environment.put("RABBITMQ_NODENAME", "rabbit@mq1.example.test");
         environment.put("RABBITMQ_NODE_PORT", "5673");
         environment.put("RABBITMQ_ERLANG_COOKIE", "threehares");

@@ -37,7 +37,7 @@ class SchemaKeysTest {
             "ssl_options.fail_if_no_peer_cert");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void noKeyIsUnknownOrSilentlyIgnored() throws IOException {
@@ -73,8 +73,8 @@ class SchemaKeysTest {
     }
 
     private RabbitMqSettings read(String line) throws IOException {
-        Files.writeString(folder.resolve("rabbitmq.conf"), BASE + line);
-        Files.writeString(folder.resolve("enabled_plugins"), "[rabbitmq_prometheus,rabbitmq_web_stomp].");
-        return RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", folder.toString()), "mq1");
+        Files.writeString(directory.resolve("rabbitmq.conf"), BASE + line);
+        Files.writeString(directory.resolve("enabled_plugins"), "[rabbitmq_prometheus,rabbitmq_web_stomp].");
+        return RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", directory.toString()), "mq1");
     }
 }

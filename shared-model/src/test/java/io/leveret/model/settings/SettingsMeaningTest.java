@@ -28,17 +28,17 @@ class SettingsMeaningTest {
     private static final String DISK = "LEVERET_DISK_FREE_LIMIT";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Map<String, String> environment = new HashMap<>();
 
     private Map<String, String> read() {
-        environment.put("LEVERET_CONFIG_DIR", folder.toString());
+        environment.put("LEVERET_CONFIG_DIR", directory.toString());
         return RabbitMqSettings.read(environment, "mq1.example.test").environment();
     }
 
     private void write(String name, String text) throws IOException {
-        Path file = folder.resolve(name);
+        Path file = directory.resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);
     }
@@ -140,17 +140,17 @@ class SettingsMeaningTest {
 
     @Test
     void aFileIsReadInItsEncodingOrRefused() throws IOException {
-        Files.writeString(folder.resolve(CONF), "\uFEFFheartbeat = 7\rdefault_pass = Büro\r\n", UTF_16LE);
+        Files.writeString(directory.resolve(CONF), "\uFEFFheartbeat = 7\rdefault_pass = Büro\r\n", UTF_16LE);
         assertThat(read()).containsEntry(PASSWORD, "Büro").containsEntry("LEVERET_HEARTBEAT", "7");
 
-        Files.writeString(folder.resolve(CONF), "# Büro\ndefault_pass = Büro\n", ISO_8859_1);
+        Files.writeString(directory.resolve(CONF), "# Büro\ndefault_pass = Büro\n", ISO_8859_1);
         assertThatThrownBy(this::read).hasMessageContaining("rabbitmq.conf:2 this line is not UTF-8");
     }
 
     @Test
     void theEnvFileHasDefaultsAndTheLongHostName() throws IOException {
         Files.writeString(
-                folder.resolve("rabbitmq-env.conf"),
+                directory.resolve("rabbitmq-env.conf"),
                 "# Büro\nNODENAME=rabbit@$(hostname -f)\nNODE_PORT=${SHOP_PORT:-5673}\n",
                 ISO_8859_1);
 

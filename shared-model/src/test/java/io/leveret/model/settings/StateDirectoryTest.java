@@ -17,21 +17,21 @@ class StateDirectoryTest {
             "LEVERET_INITIAL_MEMBERS", "rabbit@node1=node1,rabbit@node2=node2,rabbit@node10=node10");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Map<String, String> read(String cookie, Map<String, String> given) throws IOException {
-        Files.writeString(folder.resolve(".erlang.cookie"), cookie);
+        Files.writeString(directory.resolve(".erlang.cookie"), cookie);
         Map<String, String> environment = new HashMap<>(given);
-        environment.put("LEVERET_STATE_DIR", folder.toString());
+        environment.put("LEVERET_STATE_DIR", directory.toString());
         return RabbitMqSettings.read(environment, "mq1").environment();
     }
 
     @Test
-    void theFolderHasCookieDataAndPidFile() throws IOException {
+    void theDirectoryHasCookieDataAndPidFile() throws IOException {
         assertThat(read("CLOVER\n", Map.of()))
                 .containsEntry("LEVERET_SECRET", Cookie.secret("CLOVER"))
-                .containsEntry("LEVERET_DATA", folder + "/mnesia/rabbit@mq1-leveret")
-                .containsEntry("LEVERET_PID_FILE", folder + "/mnesia/rabbit@mq1.pid");
+                .containsEntry("LEVERET_DATA", directory + "/mnesia/rabbit@mq1-leveret")
+                .containsEntry("LEVERET_PID_FILE", directory + "/mnesia/rabbit@mq1.pid");
     }
 
     @Test
@@ -45,10 +45,10 @@ class StateDirectoryTest {
     }
 
     @Test
-    void aVolumeOfTheFirstReleaseKeepsItsFolderAndItsNames() throws IOException {
-        Files.createFile(folder.resolve("identity"));
+    void aVolumeOfTheFirstReleaseKeepsItsDirectoryAndItsNames() throws IOException {
+        Files.createFile(directory.resolve("identity"));
         assertThat(read("CLOVER", COMPOSE))
-                .containsEntry("LEVERET_DATA", folder.toString())
+                .containsEntry("LEVERET_DATA", directory.toString())
                 .containsEntry("LEVERET_NODE_NAME", "rabbit2@node2")
                 .containsEntry(
                         "LEVERET_INITIAL_MEMBERS", "rabbit1@node1=node1,rabbit2@node2=node2,rabbit@node10=node10");
@@ -56,11 +56,11 @@ class StateDirectoryTest {
 
     @Test
     void laterDataOnSuchAVolumeWinsWithAWarning() throws IOException {
-        Path later = Files.createDirectories(folder.resolve("mnesia/rabbit@node2-leveret"));
-        Files.createFile(folder.resolve("identity"));
+        Path later = Files.createDirectories(directory.resolve("mnesia/rabbit@node2-leveret"));
+        Files.createFile(directory.resolve("identity"));
         Files.createFile(later.resolve("identity"));
         Map<String, String> environment = new HashMap<>(COMPOSE);
-        environment.put("LEVERET_STATE_DIR", folder.toString());
+        environment.put("LEVERET_STATE_DIR", directory.toString());
         RabbitMqSettings settings = RabbitMqSettings.read(environment, "node2");
         assertThat(settings.environment())
                 .containsAllEntriesOf(COMPOSE)

@@ -104,7 +104,7 @@ class HostileInputIT {
         for (String list : List.of("definitions", "queues", "bindings", "shovels", "nodes", "overview")) {
             send("GET", "/api/" + list, "");
         }
-        assertThat(String.join("\n", faults)).as("see %s", cluster.folder()).isEmpty();
+        assertThat(String.join("\n", faults)).as("see %s", cluster.directory()).isEmpty();
     }
 
     @Test

@@ -184,7 +184,7 @@ class MetricsIT {
         // This gauge has RabbitMQ's name, whose suffix promtool keeps for histograms.
         String checked =
                 input.replace("rabbitmq_unreachable_cluster_peers_count", "rabbitmq_unreachable_cluster_peers");
-        Path file = Files.writeString(Files.createTempFile(cluster.folder(), "promtool", ".txt"), checked);
+        Path file = Files.writeString(Files.createTempFile(cluster.directory(), "promtool", ".txt"), checked);
         Process process = new ProcessBuilder(
                         Stream.concat(Stream.of(PROMTOOL), Stream.of(words)).toList())
                 .redirectInput(file.toFile())

@@ -64,7 +64,7 @@ class ProvisioningIT {
         cluster.run(name, List.of(ANSIBLE, "-e", "http_port=" + cluster.adminPort(), playbook.toString()), environment);
         Process ansible = cluster.process(name);
         assertThat(ansible.waitFor(10, TimeUnit.MINUTES)).isTrue();
-        String output = Files.readString(cluster.folder().resolve(name + ".log"));
+        String output = Files.readString(cluster.directory().resolve(name + ".log"));
         assertThat(ansible.exitValue()).as(output).isZero();
         return output;
     }

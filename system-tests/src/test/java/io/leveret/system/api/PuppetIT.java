@@ -58,9 +58,9 @@ class PuppetIT {
                 "--facts_terminus=memory",
                 "--certname=localhost",
                 "--modulepath=" + MODULES));
-        Path own = Files.createDirectories(cluster.folder().resolve("puppet"));
-        for (String folder : List.of("confdir", "codedir", "vardir", "publicdir", "logdir", "rundir", "ssldir")) {
-            command.add("--" + folder + "=" + own.resolve(folder));
+        Path own = Files.createDirectories(cluster.directory().resolve("puppet"));
+        for (String directory : List.of("confdir", "codedir", "vardir", "publicdir", "logdir", "rundir", "ssldir")) {
+            command.add("--" + directory + "=" + own.resolve(directory));
         }
         command.add(Cluster.HOME
                 .resolve("system-tests/src/test/clients/puppet/provision.pp")
@@ -70,7 +70,7 @@ class PuppetIT {
         cluster.run(name, command, environment);
         Process puppet = cluster.process(name);
         assertThat(puppet.waitFor(10, TimeUnit.MINUTES)).isTrue();
-        String output = Files.readString(cluster.folder().resolve(name + ".log"));
+        String output = Files.readString(cluster.directory().resolve(name + ".log"));
         assertThat(puppet.exitValue()).as(output).isEqualTo(code);
         return output;
     }

@@ -31,15 +31,15 @@ class RabbitmqadminIT {
     }
 
     @Test
-    void itDeclaresExportsImportsPublishesAndGets(@TempDir Path folder) throws Exception {
+    void itDeclaresExportsImportsPublishesAndGets(@TempDir Path directory) throws Exception {
         Requirement.needs("Debian's rabbitmq-server", SCRIPT, "--version");
         cluster = Cluster.shared();
         run("declare policy name=script pattern=^script definition={\"ha-mode\":\"all\"}");
         run("declare queue name=script.q");
         run("declare binding source=amq.topic destination=script.q routing_key=script.#");
-        run("export " + folder.resolve("all.json"));
+        run("export " + directory.resolve("all.json"));
         run("delete queue name=script.q");
-        run("import " + folder.resolve("all.json"));
+        run("import " + directory.resolve("all.json"));
 
         assertThat(run("list queues name policy")).contains("script.q\tscript");
         assertThat(run("publish exchange=amq.topic routing_key=script.1 payload=hello"))

@@ -70,7 +70,7 @@ public final class AccessComparison implements AutoCloseable {
         }
         List<String> found = allowed(leveret, user, password, probes);
         assertThat(found)
-                .as("what %s may do, see %s and %s", user, leveret.folder(), rabbit.folder())
+                .as("what %s may do, see %s and %s", user, leveret.directory(), rabbit.directory())
                 .containsExactlyElementsOf(expected);
         return found;
     }

@@ -87,14 +87,14 @@ public final class BrokerFiles {
 
     /** Writes the files under their usual names into a new folder, and returns it. */
     public Path write() throws IOException {
-        Path folder = Files.createTempDirectory(
+        Path directory = Files.createTempDirectory(
                 Files.createDirectories(BrokerCluster.HOME.resolve("system-tests/target/clusters")), "files-");
-        Path json =
-                Files.writeString(folder.resolve("definitions.json"), new JsonMapper().writeValueAsString(definitions));
-        Files.writeString(folder.resolve("rabbitmq.conf"), conf + "\nload_definitions = " + json + "\n");
-        Files.writeString(folder.resolve("advanced.config"), advanced + "\n");
-        Files.writeString(folder.resolve("enabled_plugins"), "[" + String.join(", ", plugins) + "].\n");
-        return folder;
+        Path json = Files.writeString(
+                directory.resolve("definitions.json"), new JsonMapper().writeValueAsString(definitions));
+        Files.writeString(directory.resolve("rabbitmq.conf"), conf + "\nload_definitions = " + json + "\n");
+        Files.writeString(directory.resolve("advanced.config"), advanced + "\n");
+        Files.writeString(directory.resolve("enabled_plugins"), "[" + String.join(", ", plugins) + "].\n");
+        return directory;
     }
 
     /** Starts one node of Leveret from these files, and waits until it is usable. An admin reads them, too. */

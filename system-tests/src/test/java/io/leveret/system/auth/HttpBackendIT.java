@@ -93,7 +93,7 @@ class HttpBackendIT {
 
     @AfterEach
     void noPasswordIsInTheLog() throws IOException {
-        assertThat(Files.readString(both.leveret().folder().resolve("rabbit1.log")))
+        assertThat(Files.readString(both.leveret().directory().resolve("rabbit1.log")))
                 .doesNotContain("clover");
     }
 

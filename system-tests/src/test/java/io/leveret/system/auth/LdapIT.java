@@ -85,7 +85,7 @@ class LdapIT {
             "or-not-error {'or', [{'not', {exists, \"cn=gone,GROUPS\"}}, {constant, true}]}");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static BrokerFiles files(String conf, String terms) {
         return new BrokerFiles(conf)
@@ -239,7 +239,7 @@ class LdapIT {
     }
 
     private static void assertNoPasswordInLogs(Cluster leveret) throws Exception {
-        try (Stream<Path> files = Files.walk(leveret.folder())) {
+        try (Stream<Path> files = Files.walk(leveret.directory())) {
             for (Path each : files.filter(Files::isRegularFile).toList()) {
                 String text = Files.readString(each, StandardCharsets.ISO_8859_1);
                 assertThat(Stream.of("ann", "bob", "eve", "service").map(Slapd::password))
@@ -254,7 +254,7 @@ class LdapIT {
 
     @Test
     void aLookupOverLdapsAndErrorsInQueriesAllowNoMore() throws Exception {
-        Certificates certificates = new Certificates(folder);
+        Certificates certificates = new Certificates(directory);
         List<Probe> probes = new ArrayList<>(List.of(Probe.declareQueue("/", "unlisted")));
         List<String> cases = new ArrayList<>();
         for (String each : CORNERS) {
@@ -279,7 +279,7 @@ class LdapIT {
                 .formatted(Slapd.SERVICE, password, String.join(",\n", cases));
         Stricter deepError = new Stricter(".* not-and-error", "refuses the whole query");
 
-        try (Slapd slapd = Slapd.startWithTls(folder);
+        try (Slapd slapd = Slapd.startWithTls(directory);
                 AccessComparison both = AccessComparison.start(
                         "ldaps", files(conf.formatted(slapd.tlsPort(), Slapd.SERVICE, password), terms), false)) {
             assertThat(both.compare("bob@example.test", Slapd.password("bob"), probes, deepError))
@@ -299,7 +299,7 @@ class LdapIT {
 
     @Test
     void splitBackendsUseStartTlsAndFailOver() throws Exception {
-        String conf = new Certificates(folder).in("""
+        String conf = new Certificates(directory).in("""
                 auth_backends.1.authn = internal
                 auth_backends.1.authz = ldap
                 auth_backends.2.authn = ldap
@@ -312,7 +312,7 @@ class LdapIT {
         List<Probe> probes =
                 List.of(Probe.login(), Probe.declareQueue("/", "by-ldap"), Probe.declareQueue("/", "by-internal"));
 
-        try (Slapd first = Slapd.startWithTls(folder);
+        try (Slapd first = Slapd.startWithTls(directory);
                 Slapd second = first.startReplica();
                 AccessComparison both = AccessComparison.start(
                         "starttls",

@@ -67,7 +67,7 @@ class OAuthIT {
     @AfterEach
     void noTokenIsInTheLog() throws Exception {
         assertThat(tokens).isNotEmpty();
-        assertThat(hasPartOfAToken(log())).as("see %s", cluster.folder()).isFalse();
+        assertThat(hasPartOfAToken(log())).as("see %s", cluster.directory()).isFalse();
     }
 
     private boolean hasPartOfAToken(String text) {
@@ -77,7 +77,7 @@ class OAuthIT {
     }
 
     private static String log() throws IOException {
-        return Files.readString(cluster.folder().resolve("rabbit1.log"));
+        return Files.readString(cluster.directory().resolve("rabbit1.log"));
     }
 
     /** Probes the provider, and returns the fault. */

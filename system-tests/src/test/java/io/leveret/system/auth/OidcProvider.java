@@ -46,18 +46,18 @@ public final class OidcProvider implements AutoCloseable {
     private static final Path PROGRAM = Path.of("src/test/oidc").toAbsolutePath();
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    private final Path folder;
+    private final Path directory;
     private final int port = FreePorts.choose(1).get(0);
     private final HttpClient http;
     private final Process process;
 
-    private OidcProvider(Path folder) throws Exception {
-        this.folder = folder;
-        new Certificates(folder);
+    private OidcProvider(Path directory) throws Exception {
+        this.directory = directory;
+        new Certificates(directory);
         http = HttpClient.newBuilder().sslContext(trusting(authority())).build();
-        process = new ProcessBuilder("node", PROGRAM + "/provider.mjs", String.valueOf(port), folder.toString())
+        process = new ProcessBuilder("node", PROGRAM + "/provider.mjs", String.valueOf(port), directory.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("provider.log").toFile())
+                .redirectOutput(directory.resolve("provider.log").toFile())
                 .start();
     }
 
@@ -70,7 +70,7 @@ public final class OidcProvider implements AutoCloseable {
                 PROGRAM + "/node_modules/oidc-provider");
         Path parent = Files.createDirectories(Path.of("target/clusters").toAbsolutePath());
         OidcProvider provider = new OidcProvider(Files.createTempDirectory(parent, "oidc-"));
-        Awaitility.await("the provider answers, see " + provider.folder)
+        Awaitility.await("the provider answers, see " + provider.directory)
                 .failFast(() -> !provider.process.isAlive())
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> provider.keyFetches() == 0);
@@ -97,7 +97,7 @@ public final class OidcProvider implements AutoCloseable {
 
     /** The PEM file of its CA. */
     public Path authority() {
-        return folder.resolve("ca.pem");
+        return directory.resolve("ca.pem");
     }
 
     /** The variables with which a node or an admin takes this provider's tokens, apart from the chain of backends. */
@@ -184,7 +184,7 @@ public final class OidcProvider implements AutoCloseable {
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
         assertThat(response.statusCode())
-                .as("%s, see %s", response.body(), folder)
+                .as("%s, see %s", response.body(), directory)
                 .isEqualTo(200);
         return response.body();
     }

@@ -35,7 +35,7 @@ public final class Slapd implements AutoCloseable {
     private final String host;
     private final List<Integer> ports;
     private final String tls;
-    private final Path folder;
+    private final Path directory;
     private volatile Process process;
 
     private Slapd(String host, List<Integer> ports, String tls) throws Exception {
@@ -43,10 +43,10 @@ public final class Slapd implements AutoCloseable {
         this.host = host;
         this.ports = ports;
         this.tls = tls;
-        folder = Files.createTempDirectory(
+        directory = Files.createTempDirectory(
                 Files.createDirectories(BrokerCluster.HOME.resolve("system-tests/target/clusters")), "slapd-");
-        Files.createDirectory(folder.resolve("data"));
-        Files.writeString(folder.resolve("slapd.conf"), tls + Files.readString(FILES.resolve("slapd.conf")));
+        Files.createDirectory(directory.resolve("data"));
+        Files.writeString(directory.resolve("slapd.conf"), tls + Files.readString(FILES.resolve("slapd.conf")));
         process = run("-T", "add", "-l", FILES.resolve("directory.ldif").toString());
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, "end of slapd"));
         assertThat(process.waitFor()).as(() -> BrokerCluster.lastLines(log())).isZero();
@@ -105,7 +105,7 @@ public final class Slapd implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", "ulimit -n 1024; exec \"$@\"", "sh", PROGRAM);
         builder.command().addAll(List.of(options));
         builder.command().addAll(List.of("-f", "slapd.conf"));
-        return builder.directory(folder.toFile())
+        return builder.directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                 .start();
@@ -175,7 +175,7 @@ public final class Slapd implements AutoCloseable {
     }
 
     private Path log() {
-        return folder.resolve("slapd.log");
+        return directory.resolve("slapd.log");
     }
 
     @Override

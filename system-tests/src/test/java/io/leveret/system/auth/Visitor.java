@@ -110,7 +110,7 @@ public final class Visitor implements AutoCloseable {
         int code = replyCode(failure instanceof IOException ? failure.getCause() : failure);
         boolean isCrash = broker instanceof RabbitMqCluster && (code == AMQP.INTERNAL_ERROR || code == 0);
         if (code != AMQP.ACCESS_REFUSED && code != AMQP.NOT_ALLOWED && !isCrash) {
-            throw new AssertionError("no refusal for " + user + ", see " + broker.folder(), failure);
+            throw new AssertionError("no refusal for " + user + ", see " + broker.directory(), failure);
         }
     }
 

@@ -93,8 +93,8 @@ class LargeMigrationIT {
     }
 
     @Test
-    void aClusterMovesAndMovesBackWithoutALossOrAChange(@TempDir Path folder) throws Exception {
-        Certificates certificates = new Certificates(folder);
+    void aClusterMovesAndMovesBackWithoutALossOrAChange(@TempDir Path directory) throws Exception {
+        Certificates certificates = new Certificates(directory);
         rabbit = RabbitMqCluster.startHere(3, certificates.settings());
         leveret = Cluster.start("migration", 3);
         migrate = new MigrationSteps(leveret, rabbit, certificates);

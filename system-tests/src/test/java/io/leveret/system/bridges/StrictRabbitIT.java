@@ -37,7 +37,7 @@ class StrictRabbitIT {
     /** A message may take a sixteenth of the heap. */
     private static final int HEAP_MIB = Math.max(256, 20 * (LARGEST >> 20));
 
-    private static final int CHANNELS_MAX = 8;
+    private static final int MAX_CHANNELS = 8;
     private static final String ALL = "{'configure':'.*','write':'.*','read':'.*'}";
 
     @AutoClose
@@ -52,11 +52,11 @@ class StrictRabbitIT {
     private final String vhost = "strict-" + UUID.randomUUID();
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
+    static void start(@TempDir Path directory) throws Exception {
         // The way back would copy the queues of other tests from a shared cluster.
         leveret = Cluster.start("strict", 1, Map.of("LEVERET_JAVA_OPTS", "-Xmx" + HEAP_MIB + "m"));
-        certificates = new Certificates(folder);
-        rabbit = RabbitMqCluster.startHere(1, certificates.settings() + "channel_max = " + CHANNELS_MAX + "\n");
+        certificates = new Certificates(directory);
+        rabbit = RabbitMqCluster.startHere(1, certificates.settings() + "channel_max = " + MAX_CHANNELS + "\n");
         migrate = new MigrationSteps(leveret, rabbit, certificates);
     }
 
@@ -119,7 +119,7 @@ class StrictRabbitIT {
         Map<String, Object> limited = Map.of(
                 "x-queue-type", "quorum", "x-delivery-limit", 1, "x-max-length", 100, "x-overflow", "reject-publish");
         fill(rabbit, "orders", limited, 80);
-        for (int i = 0; i < 2 * CHANNELS_MAX; i++) {
+        for (int i = 0; i < 2 * MAX_CHANNELS; i++) {
             fill(rabbit, "q" + i, Map.of(), 1);
         }
         try (Connection connection = connect(rabbit)) {

@@ -29,7 +29,7 @@ class BacklogIT {
     private static final String HEAP = System.getProperty("backlog.heap", "192m");
     private static final int CONFIRM_EVERY = 5_000;
     private static final int BODY_BYTES = 1_000;
-    private static final long MINUTES_MAX = 20;
+    private static final long MAX_MINUTES = 20;
 
     @Test
     void aBacklogLargerThanTheHeapSurvivesAKillInOrder() throws Exception {
@@ -103,7 +103,7 @@ class BacklogIT {
                     }
                 }
             });
-            assertThat(done.await(MINUTES_MAX, TimeUnit.MINUTES))
+            assertThat(done.await(MAX_MINUTES, TimeUnit.MINUTES))
                     .as("drained, %d so far", next.get())
                     .isTrue();
             assertThat(wrong).as("the first message out of order").hasValue(-1);

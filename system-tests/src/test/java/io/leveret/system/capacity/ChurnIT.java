@@ -54,14 +54,14 @@ class ChurnIT {
     private static final int STEPS_PER_RESTART = (int) Math.max(2, Math.min(30, ROUND.toSeconds() / 10));
 
     private static final long MIB = 1 << 20;
-    private static final long HEAP_GROWTH_MAX = 24 * MIB;
-    private static final long RESIDENT_GROWTH_MAX = 64 * MIB;
+    private static final long MAX_HEAP_GROWTH = 24 * MIB;
+    private static final long MAX_RESIDENT_GROWTH = 64 * MIB;
     /** Pools start threads up to their size, and let them go when they are idle. */
-    private static final int THREADS_GROWTH_MAX = 15;
+    private static final int MAX_THREADS_GROWTH = 15;
 
-    private static final int HANDLES_GROWTH_MAX = 20;
+    private static final int MAX_HANDLES_GROWTH = 20;
     /** Logs are deleted in steps. */
-    private static final int FILES_GROWTH_MAX = 20;
+    private static final int MAX_FILES_GROWTH = 20;
 
     private static final List<String> POLICIES = List.of(
             "{\"ha-mode\":\"all\"}",
@@ -97,13 +97,13 @@ class ChurnIT {
         void checkFlat(Need before, String node) {
             assertThat(memory.heapBytes())
                     .as("heap of %s", node)
-                    .isLessThan(before.memory.heapBytes() + HEAP_GROWTH_MAX);
+                    .isLessThan(before.memory.heapBytes() + MAX_HEAP_GROWTH);
             assertThat(memory.residentBytes())
                     .as("resident memory of %s", node)
-                    .isLessThan(before.memory.residentBytes() + RESIDENT_GROWTH_MAX);
-            assertThat(threads).as("threads of %s", node).isLessThanOrEqualTo(before.threads + THREADS_GROWTH_MAX);
-            assertThat(handles).as("handles of %s", node).isLessThanOrEqualTo(before.handles + HANDLES_GROWTH_MAX);
-            assertThat(files).as("files of %s", node).isLessThanOrEqualTo(before.files + FILES_GROWTH_MAX);
+                    .isLessThan(before.memory.residentBytes() + MAX_RESIDENT_GROWTH);
+            assertThat(threads).as("threads of %s", node).isLessThanOrEqualTo(before.threads + MAX_THREADS_GROWTH);
+            assertThat(handles).as("handles of %s", node).isLessThanOrEqualTo(before.handles + MAX_HANDLES_GROWTH);
+            assertThat(files).as("files of %s", node).isLessThanOrEqualTo(before.files + MAX_FILES_GROWTH);
         }
     }
 

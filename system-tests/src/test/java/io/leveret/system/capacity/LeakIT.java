@@ -42,10 +42,10 @@ class LeakIT {
     private static final int CONNECTIONS = Integer.getInteger("leak.connections", 2_000);
     private static final int CLIENTS = 8;
     /** Raft keeps the last results for retries, and the last part of its log. Both are bounded. */
-    private static final long HEAP_GROWTH_MAX = 48 << 20;
+    private static final long MAX_HEAP_GROWTH = 48 << 20;
 
     /** Allows for statistics. A leak would keep an object for each channel or for each connection. */
-    private static final long OBJECTS_GROWTH_MAX = CONNECTIONS / 10;
+    private static final long MAX_OBJECTS_GROWTH = CONNECTIONS / 10;
 
     /**
      * Bounded caches. The routes of the last messages name queues. The rates of what a sample has seen stay for five minutes,
@@ -54,7 +54,7 @@ class LeakIT {
     private static final String REMEMBERED =
             "io.leveret.(model.QueueName|node.metrics.(Readings.+|Series)|node.broker.auth.Permissions.Asked)";
 
-    private static final int HANDLES_GROWTH_MAX = 8;
+    private static final int MAX_HANDLES_GROWTH = 8;
 
     private static final AMQP.BasicProperties WRONG =
             new AMQP.BasicProperties.Builder().expiration("soon").build();
@@ -79,7 +79,7 @@ class LeakIT {
 
         /** The classes of which there are many more objects than before, with the growth. */
         Map<String, Long> grownSince(Held before) {
-            Map<String, Long> grown = objects.grownSince(before.objects, OBJECTS_GROWTH_MAX);
+            Map<String, Long> grown = objects.grownSince(before.objects, MAX_OBJECTS_GROWTH);
             grown.keySet().removeIf(name -> !name.startsWith("io.leveret.") || name.matches(REMEMBERED));
             return grown;
         }
@@ -127,9 +127,9 @@ class LeakIT {
                                 .as("objects that stay in memory")
                                 .isEmpty();
                         assertThat(after.get(i).heapBytes())
-                                .isLessThan(before.get(i).heapBytes() + HEAP_GROWTH_MAX);
+                                .isLessThan(before.get(i).heapBytes() + MAX_HEAP_GROWTH);
                         assertThat(after.get(i).handles())
-                                .isLessThanOrEqualTo(before.get(i).handles() + HANDLES_GROWTH_MAX);
+                                .isLessThanOrEqualTo(before.get(i).handles() + MAX_HANDLES_GROWTH);
                     }
                 });
     }

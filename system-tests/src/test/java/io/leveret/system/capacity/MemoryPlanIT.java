@@ -54,7 +54,7 @@ class MemoryPlanIT {
     private Cluster cluster;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @AfterEach
     void stop() throws Exception {
@@ -104,7 +104,7 @@ class MemoryPlanIT {
     }
 
     private String backup() {
-        return folder.resolve("backup").toString();
+        return directory.resolve("backup").toString();
     }
 
     private void saveAQueue() throws Exception {

@@ -68,14 +68,14 @@ final class MonitoredCluster implements AutoCloseable {
 
     void check() throws IOException {
         assertThat(logLines("OutOfMemoryError|OutOfDirectMemoryError"))
-                .as("memory errors in %s", nodes.folder())
+                .as("memory errors in %s", nodes.directory())
                 .isEmpty();
         assertThat(NODES)
-                .as("running nodes in %s", nodes.folder())
+                .as("running nodes in %s", nodes.directory())
                 .allMatch(node -> nodes.isRunning(node) || (node == VICTIM && isVictimStopped));
         assertThat(logLines(LINK_ENDED))
                 .filteredOn(line -> !expectedLinkEnds.contains(line) && !(isVictimStopped && isOfVictim(line)))
-                .as("closed links in %s", nodes.folder())
+                .as("closed links in %s", nodes.directory())
                 .isEmpty();
     }
 
@@ -116,7 +116,8 @@ final class MonitoredCluster implements AutoCloseable {
     private List<String> logLines(String regex) throws IOException {
         List<String> found = new ArrayList<>();
         for (int node : NODES) {
-            Files.readAllLines(nodes.folder().resolve("rabbit" + node + ".log"), StandardCharsets.ISO_8859_1).stream()
+            Files.readAllLines(nodes.directory().resolve("rabbit" + node + ".log"), StandardCharsets.ISO_8859_1)
+                    .stream()
                     .filter(Pattern.compile(regex).asPredicate())
                     .forEach(line -> found.add("rabbit" + node + ": " + line));
         }

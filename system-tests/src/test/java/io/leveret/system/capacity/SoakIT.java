@@ -38,16 +38,16 @@ class SoakIT {
     private static final int MESSAGES = Integer.getInteger("soak.messages", 20_000);
     private static final String HEAP = System.getProperty("soak.heap", "256m");
     private static final int BODY_BYTES = 100;
-    private static final int UNCONFIRMED_MAX = 4_000;
+    private static final int MAX_UNCONFIRMED = 4_000;
     private static final int FULL = 100;
     private static final long MIB = 1 << 20;
     /** No more than the bodies sent after the warm-up. Buffers and statistics grow by up to about 700 KB. */
-    private static final long HEAP_GROWTH_MAX = Math.min(16 * MIB, (long) MESSAGES * BODY_BYTES * 3 / 4);
+    private static final long MAX_HEAP_GROWTH = Math.min(16 * MIB, (long) MESSAGES * BODY_BYTES * 3 / 4);
 
     /** For each class. After the warm-up, a node that takes part handles at least 3/8 of the messages. */
-    private static final long OBJECTS_GROWTH_MAX = MESSAGES / 4;
+    private static final long MAX_OBJECTS_GROWTH = MESSAGES / 4;
 
-    private static final long RESIDENT_GROWTH_MAX = 96 * MIB;
+    private static final long MAX_RESIDENT_GROWTH = 96 * MIB;
     private static final Duration MINUTES = Duration.ofMinutes(30);
 
     private static Cluster cluster;
@@ -91,14 +91,14 @@ class SoakIT {
             ClassHistogram now = after.get(i).heap();
             long growth = now.bytes() - then.bytes();
             System.out.printf(
-                    "node %d: %+,d bytes, %s%n", i + 1, growth, now.grownSince(then, OBJECTS_GROWTH_MAX / 10));
-            assertThat(now.grownSince(then, OBJECTS_GROWTH_MAX))
+                    "node %d: %+,d bytes, %s%n", i + 1, growth, now.grownSince(then, MAX_OBJECTS_GROWTH / 10));
+            assertThat(now.grownSince(then, MAX_OBJECTS_GROWTH))
                     .as("objects that stay on node %d", i + 1)
                     .isEmpty();
-            assertThat(growth).as("heap growth of node %d", i + 1).isLessThan(HEAP_GROWTH_MAX);
+            assertThat(growth).as("heap growth of node %d", i + 1).isLessThan(MAX_HEAP_GROWTH);
             assertThat(after.get(i).residentBytes())
                     .as("resident memory of node %d", i + 1)
-                    .isLessThan(before.get(i).residentBytes() + RESIDENT_GROWTH_MAX);
+                    .isLessThan(before.get(i).residentBytes() + MAX_RESIDENT_GROWTH);
         }
     }
 
@@ -106,7 +106,7 @@ class SoakIT {
     private static final class Publisher implements AutoCloseable {
         final Connection connection;
         final Channel channel;
-        final Semaphore window = new Semaphore(UNCONFIRMED_MAX);
+        final Semaphore window = new Semaphore(MAX_UNCONFIRMED);
         final AtomicInteger acked = new AtomicInteger();
         final AtomicInteger nacked = new AtomicInteger();
         private final BitSet answered = new BitSet();
@@ -141,8 +141,8 @@ class SoakIT {
                 byte[] body = ByteBuffer.allocate(BODY_BYTES).putInt(i).array();
                 channel.basicPublish("", queue, MessageProperties.MINIMAL_PERSISTENT_BASIC, body);
             }
-            assertThat(window.tryAcquire(UNCONFIRMED_MAX, 60, TimeUnit.SECONDS)).isTrue();
-            window.release(UNCONFIRMED_MAX);
+            assertThat(window.tryAcquire(MAX_UNCONFIRMED, 60, TimeUnit.SECONDS)).isTrue();
+            window.release(MAX_UNCONFIRMED);
         }
 
         @Override

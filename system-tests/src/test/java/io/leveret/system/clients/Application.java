@@ -22,7 +22,7 @@ final class Application {
     private static final String CLIENT = "client";
 
     private final String name;
-    private final Path folder;
+    private final Path directory;
     private final Map<String, String> environment = new HashMap<>();
     private final Map<String, String> commands = new TreeMap<>();
     private final Map<String, Process> processes = new HashMap<>();
@@ -30,13 +30,13 @@ final class Application {
     private int restarts;
 
     /**
-     * @param folder for logs and the ledger
+     * @param directory for logs and the ledger
      * @param environment where the brokers are
      */
-    Application(String name, Path folder, Map<String, String> environment) throws IOException {
+    Application(String name, Path directory, Map<String, String> environment) throws IOException {
         this.name = name;
-        this.folder = folder;
-        this.ledger = new Ledger(folder.resolve(name + ".ledger"));
+        this.directory = directory;
+        this.ledger = new Ledger(directory.resolve(name + ".ledger"));
         this.environment.putAll(environment);
         this.environment.put("LEDGER", ledger.file().toString());
         this.environment.put("PYTHONDONTWRITEBYTECODE", "1");
@@ -75,7 +75,7 @@ final class Application {
                 .directory(SOURCES.resolve(name).toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        folder.resolve(name + "-" + process + ".log").toFile()));
+                        directory.resolve(name + "-" + process + ".log").toFile()));
         builder.environment().putAll(environment);
         try {
             return builder.start();

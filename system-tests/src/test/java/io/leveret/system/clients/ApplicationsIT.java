@@ -48,7 +48,7 @@ class ApplicationsIT {
     private static final int NODES = 3;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     /** Clients wait up to ten seconds for an answer, and a process that ended needs some more to start again. */
-    private static final long PAUSE_MILLIS_MAX = 60_000;
+    private static final long MAX_PAUSE_MILLIS = 60_000;
 
     private static final long CALM_SECONDS = 10;
 
@@ -59,9 +59,10 @@ class ApplicationsIT {
     @BeforeAll
     static void checkRequirements() throws Exception {
         Requirement.needs("haproxy", Balancer.PROGRAM, "-v");
-        String folder = BrokerCluster.HOME + "/system-tests/src/test/applications/";
+        String directory = BrokerCluster.HOME + "/system-tests/src/test/applications/";
         for (String name : NAMES) {
-            Requirement.met(name + " is not ready: run " + folder + "install", folder + "install", "--check", name);
+            Requirement.met(
+                    name + " is not ready: run " + directory + "install", directory + "install", "--check", name);
         }
     }
 
@@ -80,7 +81,7 @@ class ApplicationsIT {
                 Balancer balancer = Balancer.before(cluster, Path.of("src/test/clients/haproxy/haproxy.cfg"))) {
             cluster.policy("ha", ".*", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
             launch(cluster, balancer);
-            Awaitility.await("all applications work, see " + cluster.folder())
+            Awaitility.await("all applications work, see " + cluster.directory())
                     .atMost(PATIENCE)
                     .until(this::allWork);
             restartNodes(cluster);
@@ -93,7 +94,7 @@ class ApplicationsIT {
             for (Application each : applications) {
                 problems.addAll(judge(each, end));
             }
-            assertThat(problems).as("see " + cluster.folder()).isEmpty();
+            assertThat(problems).as("see " + cluster.directory()).isEmpty();
         }
     }
 
@@ -106,7 +107,7 @@ class ApplicationsIT {
                 "BALANCER",
                 "127.0.0.1:" + balancer.port());
         for (String name : NAMES) {
-            applications.add(new Application(name, cluster.folder(), environment));
+            applications.add(new Application(name, cluster.directory(), environment));
         }
         supervisor.scheduleWithFixedDelay(() -> applications.forEach(Application::revive), 0, 1, TimeUnit.SECONDS);
     }
@@ -143,7 +144,7 @@ class ApplicationsIT {
     }
 
     private static void awaitWhole(Cluster cluster) {
-        Awaitility.await("all mirrors are in sync, see " + cluster.folder())
+        Awaitility.await("all mirrors are in sync, see " + cluster.directory())
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions()
@@ -186,7 +187,7 @@ class ApplicationsIT {
             if (!each.isComplete()) {
                 problems.add(application.name() + " never did these " + each.name() + ": " + each.missing());
             }
-            if (each.pauseMillis() > PAUSE_MILLIS_MAX) {
+            if (each.pauseMillis() > MAX_PAUSE_MILLIS) {
                 problems.add(application.name() + " did no " + each.name() + " for " + each.pauseMillis() + " ms");
             }
         }

@@ -29,7 +29,7 @@ import tools.jackson.databind.JsonNode;
  * </ul>
  */
 final class ClientSession {
-    private static final int SECONDS_MAX = 300;
+    private static final int MAX_SECONDS = 300;
 
     /** A client in this process. */
     interface Job {
@@ -100,9 +100,9 @@ final class ClientSession {
     ClientSession runs(String... command) throws Exception {
         List<String> words = new ArrayList<>(List.of(command));
         words.addAll(List.of(name, String.valueOf(nearPort()), String.valueOf(farPort())));
-        File errors = cluster.folder().resolve(name + ".err").toFile();
+        File errors = cluster.directory().resolve(name + ".err").toFile();
         Process process = new ProcessBuilder(words).redirectError(errors).start();
-        CompletableFuture.delayedExecutor(SECONDS_MAX, TimeUnit.SECONDS).execute(() -> end(process));
+        CompletableFuture.delayedExecutor(MAX_SECONDS, TimeUnit.SECONDS).execute(() -> end(process));
         try (var out = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             for (String line = out.readLine(); line != null; line = out.readLine()) {
                 says(line);

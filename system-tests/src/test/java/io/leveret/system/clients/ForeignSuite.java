@@ -18,32 +18,32 @@ import tools.jackson.databind.json.JsonMapper;
 enum ForeignSuite {
     AMQP091_GO(110) {
         @Override
-        Map<String, Boolean> run(Path folder, String names) throws Exception {
-            return go("github.com/rabbitmq/amqp091-go", folder, names);
+        Map<String, Boolean> run(Path directory, String names) throws Exception {
+            return go("github.com/rabbitmq/amqp091-go", directory, names);
         }
     },
     STREADWAY_AMQP(95) {
         @Override
-        Map<String, Boolean> run(Path folder, String names) throws Exception {
-            return go("github.com/streadway/amqp", folder, names);
+        Map<String, Boolean> run(Path directory, String names) throws Exception {
+            return go("github.com/streadway/amqp", directory, names);
         }
     },
     AMQPLIB(250) {
         @Override
-        Map<String, Boolean> run(Path folder, String names) throws Exception {
-            return mocha(folder, names, "amqplib/test", "--ui", "tdd");
+        Map<String, Boolean> run(Path directory, String names) throws Exception {
+            return mocha(directory, names, "amqplib/test", "--ui", "tdd");
         }
     },
     SERVICEBUS(30) {
         @Override
-        Map<String, Boolean> run(Path folder, String names) throws Exception {
-            return mocha(folder, names, "servicebus/test/*.js");
+        Map<String, Boolean> run(Path directory, String names) throws Exception {
+            return mocha(directory, names, "servicebus/test/*.js");
         }
     },
     NODE_AMQP(45) {
         @Override
-        Map<String, Boolean> run(Path folder, String names) throws Exception {
-            return programs(folder, names);
+        Map<String, Boolean> run(Path directory, String names) throws Exception {
+            return programs(directory, names);
         }
     };
 
@@ -68,9 +68,9 @@ enum ForeignSuite {
             "test-unbind.js",
             "test-volume.js");
 
-    private static final int SUITE_SECONDS_MAX = 900;
+    private static final int MAX_SUITE_SECONDS = 900;
     /** Most tests of node-amqp take one second. Those that hang on a current Node.js end here. */
-    private static final int PROGRAM_SECONDS_MAX = 30;
+    private static final int MAX_PROGRAM_SECONDS = 30;
 
     private final int size;
 
@@ -86,28 +86,28 @@ enum ForeignSuite {
     /**
      * Runs all tests.
      *
-     * @param folder for the output
+     * @param directory for the output
      * @return for each test by its name, whether it has passed
      */
-    Map<String, Boolean> runAll(Path folder) throws Exception {
-        return run(folder, ".*");
+    Map<String, Boolean> runAll(Path directory) throws Exception {
+        return run(directory, ".*");
     }
 
     /** Like {@link #runAll}, for these tests. */
-    Map<String, Boolean> runOnly(Path folder, List<String> tests) throws Exception {
+    Map<String, Boolean> runOnly(Path directory, List<String> tests) throws Exception {
         // JavaScript does not understand Pattern.quote.
         return run(
-                folder,
+                directory,
                 tests.stream()
                         .map(each -> each.replaceAll("\\p{Punct}", "\\\\$0"))
                         .collect(Collectors.joining("|", "^(", ")$")));
     }
 
     /** @param names a regular expression that Java, Go and JavaScript read alike */
-    abstract Map<String, Boolean> run(Path folder, String names) throws Exception;
+    abstract Map<String, Boolean> run(Path directory, String names) throws Exception;
 
-    private static Map<String, Boolean> go(String library, Path folder, String names) throws Exception {
-        Path out = folder.resolve("tests.json");
+    private static Map<String, Boolean> go(String library, Path directory, String names) throws Exception {
+        Path out = directory.resolve("tests.json");
         ProcessBuilder tests = new ProcessBuilder(
                 "go",
                 "test",
@@ -125,10 +125,10 @@ enum ForeignSuite {
                         "GOPATH",
                         GO.toString(),
                         "GOCACHE",
-                        folder.resolveSibling("go-cache").toString(),
+                        directory.resolveSibling("go-cache").toString(),
                         "AMQP_URL",
                         "amqp://guest:guest@127.0.0.1:5672/"));
-        end(tests, out, SUITE_SECONDS_MAX);
+        end(tests, out, MAX_SUITE_SECONDS);
         Map<String, Boolean> passed = new TreeMap<>();
         for (String line : Files.readAllLines(out)) {
             if (line.startsWith("{")) {
@@ -153,9 +153,9 @@ enum ForeignSuite {
         }
     }
 
-    private static Map<String, Boolean> mocha(Path folder, String names, String files, String... options)
+    private static Map<String, Boolean> mocha(Path directory, String names, String files, String... options)
             throws Exception {
-        Path report = folder.resolve("tests.json");
+        Path report = directory.resolve("tests.json");
         List<String> command = new ArrayList<>(List.of(
                 PACKAGES + "/node_modules/.bin/mocha",
                 PACKAGES + "/node_modules/" + files,
@@ -169,10 +169,10 @@ enum ForeignSuite {
                 "output=" + report));
         command.addAll(List.of(options));
         // In the folder of the output, because servicebus leaves a file where it runs.
-        ProcessBuilder tests = new ProcessBuilder(command).directory(folder.toFile());
+        ProcessBuilder tests = new ProcessBuilder(command).directory(directory.toFile());
         String url = "amqp://guest:guest@localhost:5672";
         tests.environment().putAll(Map.of("URL", url, "RABBITMQ_URL", url));
-        end(tests, folder.resolve("output.log"), SUITE_SECONDS_MAX);
+        end(tests, directory.resolve("output.log"), MAX_SUITE_SECONDS);
         Map<String, Boolean> passed = new HashMap<>();
         for (JsonNode test : JsonMapper.shared().readTree(report).path("tests")) {
             // Some tests of a suite have the same name: all of them must pass.
@@ -182,7 +182,7 @@ enum ForeignSuite {
     }
 
     /** Each test of node-amqp is a program, which ends with 0 if it has passed. */
-    private static Map<String, Boolean> programs(Path folder, String names) throws Exception {
+    private static Map<String, Boolean> programs(Path directory, String names) throws Exception {
         Path library = PACKAGES.resolve("node_modules/amqp");
         Map<String, Boolean> passed = new TreeMap<>();
         try (var files = Files.newDirectoryStream(library.resolve("test"), "test-*.js")) {
@@ -192,7 +192,7 @@ enum ForeignSuite {
                         && !RACY.contains(name)
                         && !Files.readString(each).contains(HARMFUL)) {
                     ProcessBuilder test = new ProcessBuilder("node", each.toString()).directory(library.toFile());
-                    passed.put(name, end(test, folder.resolve(name + ".log"), PROGRAM_SECONDS_MAX));
+                    passed.put(name, end(test, directory.resolve(name + ".log"), MAX_PROGRAM_SECONDS));
                 }
             }
         }

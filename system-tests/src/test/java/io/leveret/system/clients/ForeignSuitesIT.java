@@ -84,10 +84,10 @@ class ForeignSuitesIT {
 
     private static void compare(ForeignSuite suite, String way, String policy) throws Exception {
         cluster.policy("suites", ".*", policy);
-        Path folder = Files.createDirectories(cluster.folder().resolve(suite + "-" + way));
-        Map<String, Boolean> passed = suite.runAll(folder);
+        Path directory = Files.createDirectories(cluster.directory().resolve(suite + "-" + way));
+        Map<String, Boolean> passed = suite.runAll(directory);
         Map<String, String> expected = expected(suite);
-        repeatVarying(suite, folder, expected, passed);
+        repeatVarying(suite, directory, expected, passed);
         List<String> surprises = new ArrayList<>();
         passed.forEach((test, isPassed) -> {
             if (isPassed == "fails".equals(expected.get(test))) {
@@ -97,18 +97,18 @@ class ForeignSuitesIT {
         System.out.printf(
                 "%s, %s: %d of %d tests passed%n",
                 suite, way, passed.values().stream().filter(each -> each).count(), passed.size());
-        assertThat(passed).as("tests that ran, see %s", folder).hasSizeGreaterThanOrEqualTo(suite.size());
+        assertThat(passed).as("tests that ran, see %s", directory).hasSizeGreaterThanOrEqualTo(suite.size());
         assertThat(passed)
                 .as("tests of %s", EXPECTED)
                 .containsKeys(expected.keySet().toArray(String[]::new));
         assertThat(surprises)
-                .as("what %s does not expect; see %s", EXPECTED, folder)
+                .as("what %s does not expect; see %s", EXPECTED, directory)
                 .isEmpty();
     }
 
     /** Repeats the tests that vary and have not passed yet, and updates their results. */
     private static void repeatVarying(
-            ForeignSuite suite, Path folder, Map<String, String> expected, Map<String, Boolean> passed)
+            ForeignSuite suite, Path directory, Map<String, String> expected, Map<String, Boolean> passed)
             throws Exception {
         for (int attempt = 2; attempt <= ATTEMPTS; attempt++) {
             List<String> failed = passed.keySet().stream()
@@ -117,7 +117,7 @@ class ForeignSuitesIT {
             if (failed.isEmpty()) {
                 return;
             }
-            Path output = Files.createDirectories(Path.of(folder + "-" + attempt));
+            Path output = Files.createDirectories(Path.of(directory + "-" + attempt));
             Map<String, Boolean> repeated = suite.runOnly(output, failed);
             System.out.printf("%s: %s%n", output.getFileName(), repeated);
             failed.forEach(test -> passed.put(test, repeated.getOrDefault(test, false)));

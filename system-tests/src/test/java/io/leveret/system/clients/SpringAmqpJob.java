@@ -40,7 +40,7 @@ import org.springframework.amqp.rabbit.listener.adapter.MessageListenerAdapter;
 final class SpringAmqpJob implements ClientSession.Job {
     private static final int FIRST = 100;
     private static final int LAST = 200;
-    private static final int ATTEMPTS_MAX = 100;
+    private static final int MAX_ATTEMPTS = 100;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Set<Integer> confirmed = new ConcurrentSkipListSet<>();
@@ -157,7 +157,7 @@ final class SpringAmqpJob implements ClientSession.Job {
     /** Publishes a message until it is confirmed. After the loss of the connection the factory opens a new one. */
     private void publish(RabbitTemplate template, ClientSession session, int number) throws Exception {
         for (int attempt = 0; !confirmed.contains(number); attempt++) {
-            assertThat(attempt).as("attempts to publish").isLessThan(ATTEMPTS_MAX);
+            assertThat(attempt).as("attempts to publish").isLessThan(MAX_ATTEMPTS);
             try {
                 CorrelationData correlation = new CorrelationData(String.valueOf(number));
                 template.convertAndSend(session.name(), "", String.valueOf(number), correlation);

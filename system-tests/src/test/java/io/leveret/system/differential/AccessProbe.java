@@ -49,9 +49,9 @@ public final class AccessProbe {
 
     /** @param arguments the folder of the certificates */
     public static void main(String[] arguments) throws Exception {
-        Path folder = Path.of(arguments[0]);
-        Map<String, SSLContext> contexts =
-                Map.of("without a certificate", context(folder, false), "with a certificate", context(folder, true));
+        Path directory = Path.of(arguments[0]);
+        Map<String, SSLContext> contexts = Map.of(
+                "without a certificate", context(directory, false), "with a certificate", context(directory, true));
         for (int port : listening()) {
             for (String host : List.of("127.0.0.1", Machine.ADDRESS)) {
                 new AccessProbe(host, port, contexts).tryAll();
@@ -152,19 +152,19 @@ public final class AccessProbe {
         return ByteBuffer.wrap(rest).getInt();
     }
 
-    private static SSLContext context(Path folder, boolean hasCertificate) throws Exception {
+    private static SSLContext context(Path directory, boolean hasCertificate) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        store.setCertificateEntry("ca", certificate(folder.resolve("ca.pem")));
+        store.setCertificateEntry("ca", certificate(directory.resolve("ca.pem")));
         if (hasCertificate) {
-            String pem = Files.readString(folder.resolve("client.key")).replaceAll("-----[A-Z ]+-----", "");
+            String pem = Files.readString(directory.resolve("client.key")).replaceAll("-----[A-Z ]+-----", "");
             store.setKeyEntry(
                     "client",
                     KeyFactory.getInstance("RSA")
                             .generatePrivate(new PKCS8EncodedKeySpec(
                                     Base64.getMimeDecoder().decode(pem))),
                     new char[0],
-                    new Certificate[] {certificate(folder.resolve("client.pem"))});
+                    new Certificate[] {certificate(directory.resolve("client.pem"))});
         }
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(store, new char[0]);

@@ -27,16 +27,16 @@ import org.junit.jupiter.api.Test;
 @Tag("rabbitmq")
 class CommandLineIT {
     private static final String NODE = "rabbit1@127.0.0.1";
-    private static final int LISTINGS_MAX = 5;
+    private static final int MAX_LISTINGS = 5;
     private static final List<String> TOOLS =
             List.of("rabbitmqctl", "rabbitmq-diagnostics", "rabbitmq-plugins", "rabbitmq-queues", "rabbitmq-upgrade");
 
     /** A broker, and a shell in which its commands are found. */
     private record Side(BrokerCluster cluster, Map<String, String> environment) {
         Process start(String line) throws IOException {
-            Path folder = Files.createDirectories(cluster.folder().resolve("shell"));
+            Path directory = Files.createDirectories(cluster.directory().resolve("shell"));
             ProcessBuilder shell = new ProcessBuilder("bash", "-o", "pipefail", "-c", line)
-                    .directory(folder.toFile())
+                    .directory(directory.toFile())
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(file("out").toFile())
                     .redirectError(file("err").toFile());
@@ -53,7 +53,7 @@ class CommandLineIT {
         }
 
         private Path file(String stream) {
-            return cluster.folder().resolve("command." + stream);
+            return cluster.directory().resolve("command." + stream);
         }
     }
 
@@ -96,7 +96,7 @@ class CommandLineIT {
     }
 
     private static void compare(CommandCase command, Side rabbit, Side leveret, List<String> unknown) throws Exception {
-        for (int left = command.isListing() ? LISTINGS_MAX : 1; left > 0; left--) {
+        for (int left = command.isListing() ? MAX_LISTINGS : 1; left > 0; left--) {
             Process theirs = rabbit.start(command.line());
             Output seen = leveret.await(leveret.start(command.line()));
             Output expected = rabbit.await(theirs);

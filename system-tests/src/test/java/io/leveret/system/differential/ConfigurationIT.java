@@ -29,7 +29,7 @@ class ConfigurationIT {
     /** So many seeds have each alternative once. The later ones choose at random. */
     private static final int IN_ORDER = 6;
 
-    private static final int PROBES_MAX = 3;
+    private static final int MAX_PROBES = 3;
 
     private static final String DEFINITIONS = """
             {"vhosts": [{"name": "/"}], "users": [
@@ -37,7 +37,7 @@ class ConfigurationIT {
               {"name": "client", "password": "client", "tags": "administrator"}]}""";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final List<String> conf = new ArrayList<>();
     private final List<String> envFile = new ArrayList<>();
@@ -53,7 +53,7 @@ class ConfigurationIT {
     @ParameterizedTest
     @MethodSource("seeds")
     void theSameClientsGetIn(long seed) throws Exception {
-        new Certificates(folder);
+        new Certificates(directory);
         List<String> parts = choose(seed);
         parts.forEach(this::add);
         writeFiles();
@@ -69,7 +69,7 @@ class ConfigurationIT {
             Set<String> expected = new TreeSet<>();
             Set<String> found = new TreeSet<>();
             // On a busy machine a handshake may time out, which looks like a refusal.
-            for (int round = 0; round == 0 || (round < PROBES_MAX && !found.equals(expected)); round++) {
+            for (int round = 0; round == 0 || (round < MAX_PROBES && !found.equals(expected)); round++) {
                 expected.addAll(probe(rabbit));
                 expected.removeIf(line -> closedPorts.stream().anyMatch(port -> line.contains(":" + port + " ")));
                 found.addAll(probe(leveret));
@@ -100,16 +100,16 @@ class ConfigurationIT {
             case "term" -> terms.add(rest);
             case "closed" -> closedPorts.add(rest);
             case "pem" -> {
-                conf.add(rest + ".cacertfile = " + folder.resolve("ca.pem"));
-                conf.add(rest + ".certfile = " + folder.resolve("server.pem"));
-                conf.add(rest + ".keyfile = " + folder.resolve("server.key"));
+                conf.add(rest + ".cacertfile = " + directory.resolve("ca.pem"));
+                conf.add(rest + ".certfile = " + directory.resolve("server.pem"));
+                conf.add(rest + ".keyfile = " + directory.resolve("server.key"));
             }
             default -> conf.add(part);
         }
     }
 
     private void writeFiles() throws IOException {
-        conf.add("load_definitions = " + Files.writeString(folder.resolve("definitions.json"), DEFINITIONS));
+        conf.add("load_definitions = " + Files.writeString(directory.resolve("definitions.json"), DEFINITIONS));
         environment.put("RABBITMQ_NODENAME", "rabbit@localhost");
         write("RABBITMQ_CONFIG_FILE", "rabbitmq.conf", String.join("\n", conf));
         write("RABBITMQ_CONF_ENV_FILE", "rabbitmq-env.conf", String.join("\n", envFile));
@@ -122,7 +122,8 @@ class ConfigurationIT {
 
     private void write(String variable, String name, String text) throws IOException {
         environment.put(
-                variable, Files.writeString(folder.resolve(name), text + "\n").toString());
+                variable,
+                Files.writeString(directory.resolve(name), text + "\n").toString());
     }
 
     private List<String> probe(Machine machine) throws Exception {
@@ -133,6 +134,6 @@ class ConfigurationIT {
                 "-cp",
                 TESTS.resolve("target/test-classes").toString(),
                 AccessProbe.class.getName(),
-                folder.toString());
+                directory.toString());
     }
 }

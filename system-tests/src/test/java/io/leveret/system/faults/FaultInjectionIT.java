@@ -63,7 +63,7 @@ class FaultInjectionIT {
         System.out.println(outcome.story());
         draw(fault, seed);
         if (!outcome.problems().isEmpty()) {
-            System.out.println("The logs are in " + testbed.cluster().folder());
+            System.out.println("The logs are in " + testbed.cluster().directory());
             // What is still broken must not spoil the next round.
             testbed.stop();
         }

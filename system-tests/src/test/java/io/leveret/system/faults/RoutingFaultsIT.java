@@ -58,7 +58,7 @@ class RoutingFaultsIT {
         } else {
             testbed.ensureRunning(plan.broker());
         }
-        String logs = "the logs are in " + testbed.cluster().folder();
+        String logs = "the logs are in " + testbed.cluster().directory();
         RoutingRound round = new RoutingRound(plan, testbed);
         List<String> report = new ArrayList<>(List.of(logs));
         boolean isReusable = false;

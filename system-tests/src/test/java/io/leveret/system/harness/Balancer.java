@@ -46,7 +46,7 @@ public final class Balancer implements AutoCloseable {
         int port = FreePorts.choose(1).get(0);
         return start(
                 cluster,
-                Files.writeString(cluster.folder().resolve("management.cfg"), manual + more),
+                Files.writeString(cluster.directory().resolve("management.cfg"), manual + more),
                 port,
                 Map.of(
                         "LISTEN", "127.0.0.1:" + port,
@@ -58,10 +58,10 @@ public final class Balancer implements AutoCloseable {
             throws IOException {
         ProcessBuilder builder = new ProcessBuilder(PROGRAM, "-db", "-f", configuration.toString());
         builder.environment().putAll(environment);
-        Path log = cluster.folder().resolve("haproxy.log");
+        Path log = cluster.directory().resolve("haproxy.log");
         builder.redirectErrorStream(true).redirectOutput(log.toFile());
         Balancer balancer = new Balancer(builder.start(), port, log);
-        Awaitility.await("haproxy listens, see " + cluster.folder()).until(balancer::listens);
+        Awaitility.await("haproxy listens, see " + cluster.directory()).until(balancer::listens);
 
         return balancer;
     }

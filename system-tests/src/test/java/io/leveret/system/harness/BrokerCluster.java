@@ -44,7 +44,7 @@ public abstract class BrokerCluster implements AutoCloseable, ErrorLines.Log {
             .connectTimeout(Duration.ofSeconds(5))
             .build();
 
-    private final Path folder;
+    private final Path directory;
     private final Map<String, Process> processes = new ConcurrentHashMap<>();
     private final Map<String, LogFile> logs = new ConcurrentHashMap<>();
 
@@ -57,15 +57,17 @@ public abstract class BrokerCluster implements AutoCloseable, ErrorLines.Log {
 
     /** Makes a new folder for data and logs, whose name begins with the given one. No process outlives the JVM. */
     public BrokerCluster(String name) throws IOException {
-        folder = Files.createDirectories(HOME.resolve("system-tests/target/clusters")
+        directory = Files.createDirectories(HOME.resolve("system-tests/target/clusters")
                 .resolve(name + "-" + ProcessHandle.current().pid() + "-" + System.nanoTime()));
         Runtime.getRuntime().addShutdownHook(new Thread(this::destroy, "end of " + name));
         ErrorLines.watch(this);
     }
 
     @Override
-    public List<String> newErrors() {
-        return logs.values().stream().flatMap(log -> log.newErrors().stream()).toList();
+    public List<String> readNewErrors() {
+        return logs.values().stream()
+                .flatMap(log -> log.readNewErrors().stream())
+                .toList();
     }
 
     /** The address of the node for clients and for other nodes. */
@@ -157,13 +159,13 @@ public abstract class BrokerCluster implements AutoCloseable, ErrorLines.Log {
     }
 
     /** The folder of the logs. */
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     /** The folder of the node's data. */
     public Path data(int node) {
-        return folder.resolve("rabbit" + node);
+        return directory.resolve("rabbit" + node);
     }
 
     /** Starts a process whose output goes to a log of this name. */
@@ -171,7 +173,7 @@ public abstract class BrokerCluster implements AutoCloseable, ErrorLines.Log {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);
         builder.redirectErrorStream(true);
-        Path log = folder.resolve(name + ".log");
+        Path log = directory.resolve(name + ".log");
         logs.putIfAbsent(name, new LogFile(log));
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         processes.put(name, builder.start());

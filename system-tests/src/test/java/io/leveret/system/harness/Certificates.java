@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 
 /** PEM files of a private CA, a server named localhost, and a client named "client". */
 public final class Certificates {
-    private final Path folder;
+    private final Path directory;
 
-    public Certificates(Path folder) throws Exception {
-        this.folder = folder;
+    public Certificates(Path directory) throws Exception {
+        this.directory = directory;
         X509Bundle authority = authority("ca");
         authority("other");
         write("server", leaf("localhost").addSanDnsName("localhost").buildIssuedBy(authority));
@@ -23,7 +23,7 @@ public final class Certificates {
         Process openssl = new ProcessBuilder(
                         "openssl pkcs8 -topk8 -v2 aes256 -in client.key -out encrypted.key -passout pass:secret"
                                 .split(" "))
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .start();
         assertThat(openssl.waitFor()).isZero();
     }
@@ -42,13 +42,13 @@ public final class Certificates {
     }
 
     private void write(String name, X509Bundle bundle) throws IOException {
-        Files.writeString(folder.resolve(name + ".pem"), bundle.getCertificatePEM());
-        Files.writeString(folder.resolve(name + ".key"), bundle.getPrivateKeyPEM());
+        Files.writeString(directory.resolve(name + ".pem"), bundle.getCertificatePEM());
+        Files.writeString(directory.resolve(name + ".key"), bundle.getPrivateKeyPEM());
     }
 
     /** Replaces each $ with the folder of the files. */
     public String in(String text) {
-        return text.replace("$", folder.toString());
+        return text.replace("$", directory.toString());
     }
 
     /** The query of a URI that passes {@link #settings}. */

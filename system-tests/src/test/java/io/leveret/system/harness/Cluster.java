@@ -72,7 +72,7 @@ public final class Cluster extends BrokerCluster {
         super(name);
         this.settings = settings;
         this.lab = lab;
-        this.secret = Files.writeString(folder().resolve("secret"), secret());
+        this.secret = Files.writeString(directory().resolve("secret"), secret());
         List<Integer> ports = FreePorts.choose(count * 7 + 1);
         for (int i = 0; i < count; i++) {
             int at = i * 7;
@@ -353,7 +353,7 @@ public final class Cluster extends BrokerCluster {
         if (settings.containsKey(CONFIG_DIR)) {
             environment.put(CONFIG_DIR, settings.get(CONFIG_DIR));
         }
-        environment.put("LEVERET_DATA", folder().resolve(name).toString());
+        environment.put("LEVERET_DATA", directory().resolve(name).toString());
         environment.put(
                 "LEVERET_NODES",
                 String.join(
@@ -387,7 +387,7 @@ public final class Cluster extends BrokerCluster {
             environment.put(FIRST_NAME, nodeName(node));
             environment.put("LEVERET_INITIAL_MEMBERS", members(node));
             environment.put("LEVERET_ADMIN_PORT", String.valueOf(ports.get(node - 1)));
-            environment.put("LEVERET_DATA", folder().resolve("admin" + node).toString());
+            environment.put("LEVERET_DATA", directory().resolve("admin" + node).toString());
             environment.put("LEVERET_JAR", Programs.admin(programs));
             run("admin" + node, List.of(), "bin/run-admin", environment);
         }
@@ -416,7 +416,7 @@ public final class Cluster extends BrokerCluster {
         Map<String, String> environment = new HashMap<>();
         environment.put("LEVERET_NODE_NAME", name(1));
         environment.put(
-                "LEVERET_DATA", Files.createTempDirectory(folder(), "extra").toString());
+                "LEVERET_DATA", Files.createTempDirectory(directory(), "extra").toString());
         environment.put(
                 "LEVERET_INITIAL_MEMBERS",
                 name(1) + "=" + LOOPBACK + ":" + ports.get(0) + ":" + ports.get(1) + ":" + ports.get(2) + ":"
@@ -430,7 +430,7 @@ public final class Cluster extends BrokerCluster {
         assertThat(process.waitFor(180, TimeUnit.SECONDS))
                 .as("the process ends")
                 .isTrue();
-        return new Output(process.exitValue(), Files.readString(folder().resolve("extra.log")), "");
+        return new Output(process.exitValue(), Files.readString(directory().resolve("extra.log")), "");
     }
 
     /** The status of an unsigned GET. */
@@ -477,8 +477,8 @@ public final class Cluster extends BrokerCluster {
             process(name).destroyForcibly().onExit().join();
         }
         assertThat(process(name).isAlive())
-                .withFailMessage(() -> name + " did not become usable, see " + folder() + ". Its log ends with:\n"
-                        + lastLines(folder().resolve(name + ".log")))
+                .withFailMessage(() -> name + " did not become usable, see " + directory() + ". Its log ends with:\n"
+                        + lastLines(directory().resolve(name + ".log")))
                 .isTrue();
     }
 
@@ -500,7 +500,7 @@ public final class Cluster extends BrokerCluster {
 
     /** Waits until the queue has this number of mirrors and all of them are in sync. */
     public void awaitInSync(String queue, int mirrors) {
-        Awaitility.await(queue + " has " + mirrors + " mirrors in sync, see " + folder())
+        Awaitility.await(queue + " has " + mirrors + " mirrors in sync, see " + directory())
                 .pollInterval(Duration.ofMillis(200))
                 .untilAsserted(() -> {
                     JsonNode seen = get("/api/queues/%2F/" + queue);
@@ -532,8 +532,8 @@ public final class Cluster extends BrokerCluster {
         builder.environment().put("LEVERET_CONTROL", host(node) + ":" + controlPort(node));
         // For commands that name another node.
         builder.environment().put("LEVERET_INITIAL_MEMBERS", members(nodes.size()));
-        File out = Files.createTempFile(folder(), "ctl", ".out").toFile();
-        File err = Files.createTempFile(folder(), "ctl", ".err").toFile();
+        File out = Files.createTempFile(directory(), "ctl", ".out").toFile();
+        File err = Files.createTempFile(directory(), "ctl", ".err").toFile();
         Process process = builder.redirectOutput(out).redirectError(err).start();
         // Longer than a reset waits, which then says what was in its way.
         assertThat(process.waitFor(150, TimeUnit.SECONDS))

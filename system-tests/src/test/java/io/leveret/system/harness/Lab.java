@@ -109,46 +109,46 @@ public final class Lab implements AutoCloseable {
     }
 
     /** Gives the node a disk of its own at this folder, which must exist. */
-    void mountDisk(Path folder) throws IOException, InterruptedException {
-        run("truncate", "-s", DISK_MEGABYTES + "M", image(folder));
-        run("mkfs.ext4", "-q", image(folder));
-        mount(folder);
-        run("rmdir", folder.resolve("lost+found").toString());
-        disks.add(folder);
+    void mountDisk(Path directory) throws IOException, InterruptedException {
+        run("truncate", "-s", DISK_MEGABYTES + "M", image(directory));
+        run("mkfs.ext4", "-q", image(directory));
+        mount(directory);
+        run("rmdir", directory.resolve("lost+found").toString());
+        disks.add(directory);
     }
 
-    private static void mount(Path folder) throws IOException, InterruptedException {
-        run("mount", "-o", "loop", image(folder), folder.toString());
+    private static void mount(Path directory) throws IOException, InterruptedException {
+        run("mount", "-o", "loop", image(directory), directory.toString());
     }
 
-    private static String image(Path folder) {
-        return folder + ".disk";
+    private static String image(Path directory) {
+        return directory + ".disk";
     }
 
-    private static String keptImage(Path folder) {
-        return folder + ".kept";
+    private static String keptImage(Path directory) {
+        return directory + ".kept";
     }
 
     /** Whoever writes to the disk waits, until {@link #thawDisk}. Not even a signal ends such a process. */
-    public void freezeDisk(Path folder) throws IOException, InterruptedException {
-        run("fsfreeze", "--freeze", folder.toString());
-        frozen.add(folder);
+    public void freezeDisk(Path directory) throws IOException, InterruptedException {
+        run("fsfreeze", "--freeze", directory.toString());
+        frozen.add(directory);
     }
 
     /** The disk answers again, if it did not. */
-    public void thawDisk(Path folder) throws IOException, InterruptedException {
-        if (frozen.remove(folder)) {
-            run("fsfreeze", "--unfreeze", folder.toString());
+    public void thawDisk(Path directory) throws IOException, InterruptedException {
+        if (frozen.remove(directory)) {
+            run("fsfreeze", "--unfreeze", directory.toString());
         }
     }
 
     /** Notes what the disk has now, for {@link #forget}. */
-    public void remember(Path folder) throws IOException, InterruptedException {
-        freezeDisk(folder);
+    public void remember(Path directory) throws IOException, InterruptedException {
+        freezeDisk(directory);
         try {
-            run("cp", "--sparse=always", image(folder), keptImage(folder));
+            run("cp", "--sparse=always", image(directory), keptImage(directory));
         } finally {
-            thawDisk(folder);
+            thawDisk(directory);
         }
     }
 
@@ -156,10 +156,10 @@ public final class Lab implements AutoCloseable {
      * The disk loses everything that was written since {@link #remember}, also what it had reported as durable. The node
      * must have ended.
      */
-    public void forget(Path folder) throws IOException, InterruptedException {
-        run("umount", folder.toString());
-        run("mv", keptImage(folder), image(folder));
-        mount(folder);
+    public void forget(Path directory) throws IOException, InterruptedException {
+        run("umount", directory.toString());
+        run("mv", keptImage(directory), image(directory));
+        mount(directory);
     }
 
     /** The node no longer receives packets from the other. */

@@ -24,7 +24,7 @@ public final class Machine implements AutoCloseable {
 
     private static final String HOLDER = "namespace";
 
-    private final Path folder;
+    private final Path directory;
     private final Map<String, Process> processes = new ConcurrentHashMap<>();
 
     /** @param name begins the name of its folder for logs and data */
@@ -34,7 +34,7 @@ public final class Machine implements AutoCloseable {
                 "/bin/sh",
                 "-c",
                 "PATH=$PATH:/sbin:/usr/sbin; unshare --net ip link set lo up");
-        folder = Files.createTempDirectory(
+        directory = Files.createTempDirectory(
                 Files.createDirectories(BrokerCluster.HOME.resolve("system-tests/target/clusters")), name + "-");
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, "end of " + name));
         String setUp = "PATH=$PATH:/sbin:/usr/sbin; ip link set lo up && ip addr add " + ADDRESS
@@ -72,7 +72,7 @@ public final class Machine implements AutoCloseable {
         Map<String, String> environment = new HashMap<>(settings);
         environment.put("LEVERET_JAR", jar);
         environment.put("LEVERET_SECRET", Cluster.SECRET);
-        environment.put("LEVERET_DATA", folder.resolve(name).toString());
+        environment.put("LEVERET_DATA", directory.resolve(name).toString());
         environment.put("LEVERET_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1");
         start(name, environment, BrokerCluster.HOME.resolve("bin/run-" + name).toString());
     }
@@ -84,9 +84,9 @@ public final class Machine implements AutoCloseable {
         assertThat(server).as("RabbitMQ, which .ci/install installs").isExecutable();
         Map<String, String> environment = new HashMap<>(settings);
         environment.put("PATH", home.resolve("bin") + ":" + System.getenv("PATH"));
-        environment.put("HOME", folder.toString());
-        environment.put("RABBITMQ_MNESIA_BASE", folder.resolve("mnesia").toString());
-        environment.put("RABBITMQ_LOG_BASE", folder.toString());
+        environment.put("HOME", directory.toString());
+        environment.put("RABBITMQ_MNESIA_BASE", directory.resolve("mnesia").toString());
+        environment.put("RABBITMQ_LOG_BASE", directory.toString());
         environment.put("RABBITMQ_LOGS", "-");
         environment.put("RABBITMQ_DIST_PORT", "25672");
         // For this and setsid, see RabbitMqCluster.
@@ -116,7 +116,7 @@ public final class Machine implements AutoCloseable {
     }
 
     private Path log(String name) {
-        return folder.resolve(name + ".log");
+        return directory.resolve(name + ".log");
     }
 
     @Override

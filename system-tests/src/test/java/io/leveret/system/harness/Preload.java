@@ -18,9 +18,9 @@ public final class Preload {
      * @param name of the source, without {@code .c}
      * @return the library, for the environment variable {@code LD_PRELOAD}
      */
-    public static Path library(String name, Path folder) throws IOException, InterruptedException {
-        Path source = folder.resolve(name + ".c");
-        Path library = folder.resolve(name + ".so");
+    public static Path library(String name, Path directory) throws IOException, InterruptedException {
+        Path source = directory.resolve(name + ".c");
+        Path library = directory.resolve(name + ".so");
         try (InputStream text = Preload.class.getResourceAsStream("/" + source.getFileName())) {
             Files.copy(text, source);
         }

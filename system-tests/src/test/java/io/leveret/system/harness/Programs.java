@@ -39,16 +39,16 @@ public final class Programs {
         // in the longer tiers.
         boolean hasArchive = checkout.equals(BrokerCluster.HOME) && (!isAdmin || Boolean.getBoolean("admin.cds"));
         String prepare = isAdmin ? "bin/prepare-admin" : "bin/prepare-node";
-        Path folder = packaged.resolveSibling(hasArchive ? "prepared" : "unpacked");
-        Path jar = folder.resolve(module + ".jar");
-        synchronized (LOCKS.computeIfAbsent(folder, key -> new Object())) {
-            Path done = folder.resolve("done");
+        Path directory = packaged.resolveSibling(hasArchive ? "prepared" : "unpacked");
+        Path jar = directory.resolve(module + ".jar");
+        synchronized (LOCKS.computeIfAbsent(directory, key -> new Object())) {
+            Path done = directory.resolve("done");
             if (!Files.exists(done)
                     || Files.getLastModifiedTime(done).compareTo(Files.getLastModifiedTime(packaged)) < 0) {
                 String output = hasArchive
-                        ? run(checkout.resolve(prepare).toString(), packaged.toString(), folder.toString())
+                        ? run(checkout.resolve(prepare).toString(), packaged.toString(), directory.toString())
                         : unpack(packaged, jar);
-                assertThat(hasArchive ? folder.resolve(module + ".stamp") : jar)
+                assertThat(hasArchive ? directory.resolve(module + ".stamp") : jar)
                         .as(output)
                         .exists();
                 Files.writeString(done, output);

@@ -151,18 +151,19 @@ public final class RabbitMqCluster extends BrokerCluster {
     private void configure() throws IOException {
         String bridges = ", rabbitmq_shovel_management, rabbitmq_federation_management, rabbitmq_auth_mechanism_ssl";
         Files.writeString(
-                folder().resolve("enabled_plugins"), "[rabbitmq_management" + (lab == null ? bridges : "") + "].\n");
+                directory().resolve("enabled_plugins"), "[rabbitmq_management" + (lab == null ? bridges : "") + "].\n");
         for (int node = 1; node <= count; node++) {
             configure(node, ports.get(node - 1));
         }
-        Path cookie = Files.writeString(folder().resolve(".erlang.cookie"), "leveret");
+        Path cookie = Files.writeString(directory().resolve(".erlang.cookie"), "leveret");
         Files.setPosixFilePermissions(cookie, PosixFilePermissions.fromString("r--------"));
     }
 
     private void configure(int node, Ports own) throws IOException {
         String more = settings.replace("AMQPS_PORT", "" + own.amqps()).replace("HTTPS_PORT", "" + own.https());
         Files.writeString(
-                folder().resolve("rabbit" + node + ".conf"), """
+                directory().resolve("rabbit" + node + ".conf"),
+                """
                 cluster_formation.peer_discovery_backend = classic_config
                 cluster_formation.classic_config.nodes.1 = %s
                 cluster_partition_handling = pause_minority
@@ -237,21 +238,21 @@ public final class RabbitMqCluster extends BrokerCluster {
         if (home != null) {
             environment.put("PATH", home.resolve("bin") + ":" + System.getenv("PATH"));
         }
-        environment.put("HOME", folder().toString());
+        environment.put("HOME", directory().toString());
         environment.put("RABBITMQ_NODENAME", nodeName(node));
         environment.put("RABBITMQ_USE_LONGNAME", "true");
         environment.put(
-                "RABBITMQ_CONFIG_FILE", folder().resolve("rabbit" + node).toString());
+                "RABBITMQ_CONFIG_FILE", directory().resolve("rabbit" + node).toString());
         environment.put(
                 "RABBITMQ_ENABLED_PLUGINS_FILE",
-                (files == null ? folder() : files).resolve("enabled_plugins").toString());
+                (files == null ? directory() : files).resolve("enabled_plugins").toString());
         if (files != null) {
             environment.put(
                     "RABBITMQ_ADVANCED_CONFIG_FILE",
                     files.resolve("advanced.config").toString());
         }
         environment.put("RABBITMQ_MNESIA_BASE", data(node).toString());
-        environment.put("RABBITMQ_LOG_BASE", folder().toString());
+        environment.put("RABBITMQ_LOG_BASE", directory().toString());
         environment.put("RABBITMQ_LOGS", "-");
         // The script then becomes the node, and is not its parent. So signals reach the node.
         environment.put("RUNNING_UNDER_SYSTEMD", "true");
@@ -269,7 +270,7 @@ public final class RabbitMqCluster extends BrokerCluster {
 
     /** Waits until the node accepts AMQP connections. */
     public void awaitUsable(int node) {
-        Awaitility.await("rabbit" + node + " is usable, see " + folder())
+        Awaitility.await("rabbit" + node + " is usable, see " + directory())
                 .atMost(USABLE_WITHIN)
                 .pollInterval(Duration.ofMillis(200))
                 .until(() -> files == null ? isUsable(node) : hasStarted(node));
@@ -277,7 +278,7 @@ public final class RabbitMqCluster extends BrokerCluster {
 
     /** For a node at which guest may be unable to log in. */
     private boolean hasStarted(int node) throws IOException {
-        Path log = folder().resolve("rabbit" + node + ".log");
+        Path log = directory().resolve("rabbit" + node + ".log");
         assertThat(isRunning(node)).as(() -> lastLines(log)).isTrue();
         return Files.readString(log, StandardCharsets.ISO_8859_1).contains("Server startup complete");
     }

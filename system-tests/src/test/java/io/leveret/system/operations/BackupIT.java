@@ -40,7 +40,7 @@ class BackupIT {
     private static Cluster cluster;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeAll
     static void start() throws Exception {
@@ -91,7 +91,7 @@ class BackupIT {
 
     @Test
     void aRestoreGivesBackWhatWasSavedAlsoAfterARefusalAndAKill() throws Exception {
-        Path first = folder.resolve("first");
+        Path first = directory.resolve("first");
         byte[] large = new byte[(33 << 20) + 1];
         new Random(1).nextBytes(large);
         try (Connection connection = cluster.connect(1)) {
@@ -117,7 +117,7 @@ class BackupIT {
         cluster.kill(1);
         cluster.restart(1);
 
-        Path second = folder.resolve("second");
+        Path second = directory.resolve("second");
         ctl("backup", second.toString());
         for (int queue = 1; queue <= 5; queue++) {
             String file = "queue-" + queue + ".jsonl";
@@ -150,7 +150,7 @@ class BackupIT {
 
     @Test
     void subscribersThatLeaveFailNoBackup() throws Exception {
-        Path backup = folder.resolve("temporary");
+        Path backup = directory.resolve("temporary");
         try (Connection connection = cluster.connect(1)) {
             Channel channel = connection.createChannel();
             channel.confirmSelect();

@@ -101,7 +101,7 @@ class MembersIT {
             System.out.printf(
                     "with kills: %s; %.0f confirmed messages a second for %.0f s; slowest confirm: %d ms%n",
                     isKilling, confirmed / seconds, seconds, history.slowestConfirmMillis(begin));
-            await("all confirmed messages arrive, see " + cluster.folder())
+            await("all confirmed messages arrive, see " + cluster.directory())
                     .atMost(PATIENCE)
                     .pollInterval(Duration.ofSeconds(1))
                     .untilAsserted(() -> assertThat(history.missing()).isZero());
@@ -127,7 +127,7 @@ class MembersIT {
         // As docs/operating/clustering.md says: repeat the commands, unless the node ends because it is forgotten.
         if (!attempt.get() || isKilled) {
             assertThat(isKilling).as("the first attempt succeeds without kills").isTrue();
-            await("rabbit" + node + " leaves, see " + cluster.folder())
+            await("rabbit" + node + " leaves, see " + cluster.directory())
                     .atMost(PATIENCE)
                     .pollInterval(Duration.ofSeconds(1))
                     .until(() -> !cluster.isRunning(node) || leave(node));
@@ -162,7 +162,7 @@ class MembersIT {
     /** Also proves that there is one cluster: all members serve, and each has a copy in sync of the same queues. */
     private void awaitWhole() {
         members.forEach(cluster::awaitUsable);
-        await("the cluster has the nodes " + members + " and all mirrors, see " + cluster.folder())
+        await("the cluster has the nodes " + members + " and all mirrors, see " + cluster.directory())
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(500))
                 .ignoreExceptions()

@@ -67,7 +67,7 @@ class RefusalIT {
 
     @Test
     void logsAndProcessListsDoNotContainTheSecret() throws Exception {
-        try (Stream<Path> logs = Files.list(cluster.folder())) {
+        try (Stream<Path> logs = Files.list(cluster.directory())) {
             for (Path each :
                     logs.filter(path -> path.toString().endsWith(".log")).toList()) {
                 assertThat(Files.readString(each))

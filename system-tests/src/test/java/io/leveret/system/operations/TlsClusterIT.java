@@ -107,8 +107,9 @@ class TlsClusterIT {
     private static void awaitReload(Cluster cluster, String words) {
         for (String log : List.of("rabbit1.log", "rabbit2.log")) {
             Awaitility.await()
-                    .untilAsserted(() ->
-                            assertThat(cluster.folder().resolve(log)).content().contains(words));
+                    .untilAsserted(() -> assertThat(cluster.directory().resolve(log))
+                            .content()
+                            .contains(words));
         }
     }
 }

@@ -206,7 +206,7 @@ class TlsIT {
             Awaitility.await().until(TlsIT::serverSubject, "CN=second"::equals);
             Files.writeString(files.resolve("server.pem"), "not a certificate");
             Awaitility.await("the node has seen it")
-                    .until(() -> Files.readString(cluster.folder().resolve("rabbit1.log"))
+                    .until(() -> Files.readString(cluster.directory().resolve("rabbit1.log"))
                             .contains("the TLS files have changed but cannot be used"));
             assertThat(serverSubject()).isEqualTo("CN=second");
             write(certificate("CN=third"));
@@ -237,7 +237,7 @@ class TlsIT {
         assertThat(cluster.ctl(1, "-q", "list_node_auth_attempt_stats").out()).contains("amqp091\t2\t1\t1");
         Awaitility.await()
                 .untilAsserted(
-                        () -> assertThat(Files.readString(cluster.folder().resolve("rabbit1.log")))
+                        () -> assertThat(Files.readString(cluster.directory().resolve("rabbit1.log")))
                                 .contains("failed to log in as user 'counted' by PLAIN")
                                 .doesNotContain("wrong"));
         assertThat(cluster.api("GET", "/api/auth/attempts/nosuch", "").status()).isEqualTo(404);

@@ -17,7 +17,7 @@ class WarmUpIT {
     void aWarmNodeIsEmptyAndTracesAMessage() throws Exception {
         try (Cluster cluster = Cluster.start("warm", 1, Map.of("LEVERET_WARM_UP_MESSAGES", "100"));
                 Connection connection = cluster.connect(1)) {
-            assertThat(cluster.folder().resolve("rabbit1.log"))
+            assertThat(cluster.directory().resolve("rabbit1.log"))
                     .content()
                     .contains("warming up")
                     .doesNotContain("warm-up failed")

@@ -139,7 +139,7 @@ class ZonesIT {
     }
 
     private void eventually(ThrowingRunnable assertion) {
-        await("see " + cluster.folder())
+        await("see " + cluster.directory())
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(assertion);

@@ -26,17 +26,17 @@ final class Directories {
     private Directories() {}
 
     /** The bodies of all messages in the folder. A node may be writing to it. */
-    static Set<String> bodies(Path folder) throws IOException {
+    static Set<String> bodies(Path directory) throws IOException {
         while (true) {
             try {
                 Set<String> found = new HashSet<>();
-                for (Path file : files(folder)) {
+                for (Path file : files(directory)) {
                     collect(Files.readString(file, StandardCharsets.ISO_8859_1), found);
                 }
                 return found;
             } catch (NoSuchFileException moved) {
                 // Its messages may be in a file that was not listed.
-                if (!Files.exists(folder)) {
+                if (!Files.exists(directory)) {
                     throw moved;
                 }
             }
@@ -53,18 +53,18 @@ final class Directories {
     }
 
     /** The checksum of each file, by its path in the folder. */
-    static Map<Path, Long> checksums(Path folder) throws IOException {
+    static Map<Path, Long> checksums(Path directory) throws IOException {
         Map<Path, Long> sums = new TreeMap<>();
-        for (Path file : files(folder)) {
+        for (Path file : files(directory)) {
             CRC32C sum = new CRC32C();
             sum.update(Files.readAllBytes(file));
-            sums.put(folder.relativize(file), sum.getValue());
+            sums.put(directory.relativize(file), sum.getValue());
         }
         return sums;
     }
 
-    private static List<Path> files(Path folder) throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
+    private static List<Path> files(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(Files::isRegularFile).toList();
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -75,7 +75,7 @@ final class Directories {
         Lab.run("cp", "-a", "--sparse=always", from.toString(), to.toString());
     }
 
-    static void delete(Path folder) throws IOException, InterruptedException {
-        Lab.run("rm", "-r", folder.toString());
+    static void delete(Path directory) throws IOException, InterruptedException {
+        Lab.run("rm", "-r", directory.toString());
     }
 }

@@ -156,7 +156,8 @@ final class Machines implements AutoCloseable {
 
     /** Why the node's last process has ended: its errors, and its last line. */
     String lastWords(int node) throws IOException {
-        String log = Files.readString(cluster.folder().resolve("rabbit" + node + ".log"), StandardCharsets.ISO_8859_1);
+        String log =
+                Files.readString(cluster.directory().resolve("rabbit" + node + ".log"), StandardCharsets.ISO_8859_1);
         List<String> lines = log.substring(Math.max(0, log.lastIndexOf("starting " + Cluster.name(node))))
                 .lines()
                 .filter(each -> !each.startsWith("\t"))

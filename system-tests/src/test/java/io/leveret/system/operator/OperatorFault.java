@@ -14,7 +14,7 @@ enum OperatorFault {
         @Override
         void strike(OperatorScene scene, int node) throws Exception {
             scene.stop(node);
-            scene.destroy(scene.takeFolder(node, "wiped"));
+            scene.destroy(scene.takeDirectory(node, "wiped"));
             scene.startEmpty(node);
         }
     },
@@ -23,7 +23,7 @@ enum OperatorFault {
         @Override
         void strike(OperatorScene scene, int node) throws Exception {
             scene.stop(node);
-            Path volume = scene.takeFolder(node, "volume");
+            Path volume = scene.takeDirectory(node, "volume");
             scene.startEmpty(node);
             if (scene.maybe()) {
                 scene.awaitMember(node);
@@ -54,24 +54,24 @@ enum OperatorFault {
             int other = scene.anyOther(node);
             scene.stop(node);
             scene.stop(other);
-            scene.swapFolders(node, other);
+            scene.swapDirectories(node, other);
             List<Map<Path, Long>> before = List.of(scene.checksums(node), scene.checksums(other));
             scene.start(node);
             scene.start(other);
             scene.awaitRefusal(node, other);
             assertThat(scene.checksums(node)).as("the refused folder").isEqualTo(before.get(0));
             assertThat(scene.checksums(other)).as("the refused folder").isEqualTo(before.get(1));
-            scene.swapFolders(node, other);
+            scene.swapDirectories(node, other);
             scene.start(node);
             scene.start(other);
         }
     },
     /** The node becomes a full member on a wrong, empty folder. The operator may even delete its emptied queue. */
-    EMPTY_FOLDER(5) {
+    EMPTY_DIRECTORY(5) {
         @Override
         void strike(OperatorScene scene, int node) throws Exception {
             scene.stop(node);
-            Path right = scene.takeFolder(node, "right");
+            Path right = scene.takeDirectory(node, "right");
             scene.startEmpty(node);
             scene.awaitMember(node);
             scene.awaitInSync();
@@ -83,11 +83,11 @@ enum OperatorFault {
         }
     },
     /** The folder is that of a cluster of one, with the same node name and secret. Its messages must be saved, too. */
-    FOREIGN_FOLDER(5) {
+    FOREIGN_DIRECTORY(5) {
         @Override
         void strike(OperatorScene scene, int node) throws Exception {
             scene.stop(node);
-            Path right = scene.takeFolder(node, "right");
+            Path right = scene.takeDirectory(node, "right");
             scene.machines().isolate(node);
             scene.serveAlone(node, Excuse.CANNOT_KNOW);
             scene.stop(node);

@@ -111,7 +111,7 @@ class OperatorFaultsIT {
             if (!isGood) {
                 report += "%s%nThe logs and data folders are in %s%n"
                         .formatted(
-                                String.join("\n", problems), running.cluster().folder());
+                                String.join("\n", problems), running.cluster().directory());
             }
             System.out.println(report);
             Files.writeString(

@@ -96,7 +96,7 @@ final class OperatorRound {
                     answers.add(path + ": " + e);
                 }
             }
-            Files.write(machines.cluster().folder().resolve("rabbit" + node + ".status"), answers);
+            Files.write(machines.cluster().directory().resolve("rabbit" + node + ".status"), answers);
         }
     }
 

@@ -336,7 +336,7 @@ final class OperatorScene {
     }
 
     private Path spare(int node, String purpose) {
-        Path spare = cluster.folder().resolve("rabbit" + node + "-" + purpose + "-" + seed);
+        Path spare = cluster.directory().resolve("rabbit" + node + "-" + purpose + "-" + seed);
         spares.add(spare);
         return spare;
     }
@@ -348,26 +348,26 @@ final class OperatorScene {
     }
 
     /** Takes the folder from a node that is down, and returns where it is now. */
-    Path takeFolder(int node, String purpose) throws IOException {
+    Path takeDirectory(int node, String purpose) throws IOException {
         machines.says("take the folder of rabbit" + node + " away (" + purpose + ")");
         // A node that is killed early in its start has not made one yet.
         return Files.move(Files.createDirectories(cluster.data(node)), spare(node, purpose));
     }
 
     /** Stops the node, destroys its folder, and starts it on this one. */
-    void restartOn(int node, Path folder) throws Exception {
+    void restartOn(int node, Path directory) throws Exception {
         stop(node);
         watch.endExcuse(node);
-        destroy(takeFolder(node, "replaced"));
-        machines.says("give rabbit" + node + " the folder " + folder.getFileName());
-        Files.move(folder, cluster.data(node));
-        spares.remove(folder);
+        destroy(takeDirectory(node, "replaced"));
+        machines.says("give rabbit" + node + " the folder " + directory.getFileName());
+        Files.move(directory, cluster.data(node));
+        spares.remove(directory);
         start(node);
     }
 
-    void swapFolders(int node, int other) throws IOException {
+    void swapDirectories(int node, int other) throws IOException {
         machines.says("swap the folders of rabbit" + node + " and rabbit" + other);
-        Path between = Files.move(cluster.data(node), cluster.folder().resolve("swapped"));
+        Path between = Files.move(cluster.data(node), cluster.directory().resolve("swapped"));
         Files.move(cluster.data(other), cluster.data(node));
         Files.move(between, cluster.data(other));
     }
@@ -376,27 +376,28 @@ final class OperatorScene {
         return Directories.checksums(cluster.data(node));
     }
 
-    void destroy(Path folder) throws Exception {
-        noteDestruction(folder);
-        spares.remove(folder);
-        Directories.delete(folder);
+    void destroy(Path directory) throws Exception {
+        noteDestruction(directory);
+        spares.remove(directory);
+        Directories.delete(directory);
     }
 
     /** Excuses the messages that are in this folder, or were in a queue that the operator has deleted, and on no other disk. */
-    void noteDestruction(Path folder) throws IOException {
+    void noteDestruction(Path directory) throws IOException {
         noteSecondCopies();
-        Set<String> only = Directories.bodies(folder);
+        Set<String> only = Directories.bodies(directory);
         history.answered(History.Answer.ACK).stream()
                 .filter(each -> deletedQueues.contains(each.queue))
                 .forEach(each -> only.add(Losses.body(each)));
         List<Path> disks = new ArrayList<>(spares);
         Machines.NODES.forEach(node -> disks.add(cluster.data(node)));
         for (Path disk : disks) {
-            if (!disk.equals(folder) && Files.exists(disk)) {
+            if (!disk.equals(directory) && Files.exists(disk)) {
                 only.removeAll(Directories.bodies(disk));
             }
         }
         losses.destroyed(only);
-        machines.says("destroy " + folder.getFileName() + ", with " + only.size() + " messages that no other disk has");
+        machines.says(
+                "destroy " + directory.getFileName() + ", with " + only.size() + " messages that no other disk has");
     }
 }

@@ -78,7 +78,7 @@ class AotCacheIT {
             channel.waitForConfirmsOrDie(60_000);
             assertThat(channel.basicGet(queue, true).getBody()).hasSize(7);
 
-            List<String> output = Files.readAllLines(cluster.folder().resolve("rabbit1.log"));
+            List<String> output = Files.readAllLines(cluster.directory().resolve("rabbit1.log"));
             assertThat(output).anyMatch(line -> line.contains(" on Java 25"));
             Path maps = Path.of("/proc/" + cluster.process("rabbit1").pid() + "/maps");
             return new Start(

@@ -99,14 +99,14 @@ class ArchiveIT {
         }
     }
 
-    private static void unpack(String folder) throws Exception {
+    private static void unpack(String directory) throws Exception {
         machine.asRoot("install -m 644 '" + Cluster.HOME + "'/deploy/archive/target/leveret-*.tar.gz leveret.tar.gz");
-        machine.shell("tar -xzf leveret.tar.gz; mv leveret-* " + folder);
+        machine.shell("tar -xzf leveret.tar.gz; mv leveret-* " + directory);
     }
 
     /** The links of all pages below a folder that lead to no file in it. */
-    private static List<String> deadLinks(String folder) throws IOException {
-        Path top = machine.home().resolve(folder);
+    private static List<String> deadLinks(String directory) throws IOException {
+        Path top = machine.home().resolve(directory);
         List<String> dead = new ArrayList<>();
         try (Stream<Path> files = Files.walk(top)) {
             List<Path> pages = files.filter(each -> each.toString().endsWith(".md")

@@ -29,7 +29,7 @@ class ContainersIT {
     private static DockerEngine engine;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeAll
     static void build() throws Exception {
@@ -59,13 +59,13 @@ class ContainersIT {
     }
 
     @Test
-    void rootHandsAMountedFolderToTheUserOfTheNode() throws Exception {
+    void rootHandsAMountedDirectoryToTheUserOfTheNode() throws Exception {
         String said = engine.docker(
                 "run",
                 "--rm",
                 "--user=root",
                 "--hostname=localhost",
-                "--volume=" + folder + ":/var/lib/rabbitmq",
+                "--volume=" + directory + ":/var/lib/rabbitmq",
                 "leveret",
                 "bash",
                 "-ec",
@@ -211,8 +211,8 @@ class ContainersIT {
 
     /** Copies a folder, and changes the name of the image and nothing else. */
     private ComposeProject writtenForRabbitMq(String name) throws Exception {
-        engine.run(Map.of(), "cp", "-r", "src/test/docker/rabbitmq/" + name, folder.toString());
-        Path file = folder.resolve(name).resolve("docker-compose.yml");
+        engine.run(Map.of(), "cp", "-r", "src/test/docker/rabbitmq/" + name, directory.toString());
+        Path file = directory.resolve(name).resolve("docker-compose.yml");
         Files.writeString(file, Files.readString(file).replaceAll("image: rabbitmq:.*", "image: leveret"));
         return new ComposeProject(engine, file, "admin", "hare-in-clover");
     }

@@ -30,21 +30,21 @@ import org.awaitility.core.ConditionFactory;
 final class DockerEngine implements AutoCloseable {
     private static final Path SCRIPTS = Path.of("src/test/docker").toAbsolutePath();
     /** Long enough to build both base images beside another test, which has taken ten minutes. */
-    private static final int COMMAND_SECONDS_MAX = 1_800;
+    private static final int MAX_COMMAND_SECONDS = 1_800;
 
     private static final String LOGS = "containers.log";
-    private static final int END_SECONDS_MAX = 60;
+    private static final int MAX_END_SECONDS = 60;
 
     private final long start = System.nanoTime();
-    private final Path folder;
+    private final Path directory;
     private final Process process;
     private final String address;
 
-    private DockerEngine(Path folder, Process process, String address) {
-        this.folder = folder;
+    private DockerEngine(Path directory, Process process, String address) {
+        this.directory = directory;
         this.process = process;
         this.address = address;
-        ErrorLines.watch(new LogFile(folder.resolve(LOGS)));
+        ErrorLines.watch(new LogFile(directory.resolve(LOGS)));
     }
 
     /** An engine in which the Dockerfile gets the jars of this build, which saves minutes. */
@@ -64,17 +64,17 @@ final class DockerEngine implements AutoCloseable {
                 "-c",
                 "PATH=$PATH:/usr/sbin:/sbin; [ $(id -u) = 0 ] && type dockerd docker docker-compose debootstrap iptables ip");
         // The path must be short, because the folder contains a socket.
-        Path folder = Files.createTempDirectory(
+        Path directory = Files.createTempDirectory(
                 Files.createDirectories(Cluster.HOME.resolve("system-tests/target/docker")), "");
-        Process process = new ProcessBuilder(SCRIPTS.resolve("engine").toString(), folder.toString())
-                .redirectError(folder.resolve("engine.err").toFile())
+        Process process = new ProcessBuilder(SCRIPTS.resolve("engine").toString(), directory.toString())
+                .redirectError(directory.resolve("engine.err").toFile())
                 .start();
         var said = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         String address = said.readLine();
         assertThat(address)
-                .as("the engine starts; it says: %s", Files.readString(folder.resolve("engine.err")))
+                .as("the engine starts; it says: %s", Files.readString(directory.resolve("engine.err")))
                 .isNotNull();
-        return new DockerEngine(folder, process, address);
+        return new DockerEngine(directory, process, address);
     }
 
     /** The address of the published ports of containers. */
@@ -96,12 +96,12 @@ final class DockerEngine implements AutoCloseable {
 
     /** Adds to the file of logs that stays after the test. */
     void keep(String logs) throws IOException {
-        Files.writeString(folder.resolve(LOGS), logs, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(directory.resolve(LOGS), logs, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     /** Waits long enough for six JVMs that start at the same time on a machine with two cores. */
     ConditionFactory await(String what) {
-        return Awaitility.await(what + ", see " + folder)
+        return Awaitility.await(what + ", see " + directory)
                 .atMost(Duration.ofMinutes(5))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(1))
@@ -115,13 +115,13 @@ final class DockerEngine implements AutoCloseable {
 
     /** Runs a command with this engine and returns its output. The command must succeed. */
     String run(Map<String, String> environment, String... command) throws Exception {
-        File out = Files.createTempFile(folder, "command", ".out").toFile();
-        File err = Files.createTempFile(folder, "command", ".err").toFile();
+        File out = Files.createTempFile(directory, "command", ".out").toFile();
+        File err = Files.createTempFile(directory, "command", ".err").toFile();
         ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(out).redirectError(err);
-        builder.environment().put("DOCKER_HOST", "unix://" + folder.resolve("socket"));
+        builder.environment().put("DOCKER_HOST", "unix://" + directory.resolve("socket"));
         builder.environment().putAll(environment);
         Process running = builder.start();
-        boolean hasEnded = running.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS);
+        boolean hasEnded = running.waitFor(MAX_COMMAND_SECONDS, TimeUnit.SECONDS);
         running.destroyForcibly();
         String said = Files.readString(out.toPath());
         assertThat(hasEnded && running.exitValue() == 0)
@@ -136,11 +136,11 @@ final class DockerEngine implements AutoCloseable {
     @Override
     public void close() throws IOException, InterruptedException {
         process.getOutputStream().close();
-        if (!process.waitFor(END_SECONDS_MAX, TimeUnit.SECONDS)) {
+        if (!process.waitFor(MAX_END_SECONDS, TimeUnit.SECONDS)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
-        try (Stream<Path> files = Files.walk(folder.resolve("data"))) {
+        try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
             files.sorted(Comparator.reverseOrder())
                     .forEach(each -> each.toFile().delete());
         }

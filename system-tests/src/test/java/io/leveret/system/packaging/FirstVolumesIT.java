@@ -31,7 +31,7 @@ class FirstVolumesIT {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @AutoClose
     private DockerEngine engine;
@@ -44,7 +44,7 @@ class FirstVolumesIT {
         engine = DockerEngine.withBuiltJars();
         engine.docker("tag", "base", "eclipse-temurin:17-jre");
         ComposeProject old = new ComposeProject(engine, former.resolve("docker-compose.yml"), "guest", "guest");
-        old.add(Files.writeString(folder.resolve("addresses.yml"), BY_ADDRESS));
+        old.add(Files.writeString(directory.resolve("addresses.yml"), BY_ADDRESS));
         old.compose(SECRET, "up", "--detach");
         old.awaitHealthy(NODES_AND_ADMIN);
         old.mirrorEverywhere();

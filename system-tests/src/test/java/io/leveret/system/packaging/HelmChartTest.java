@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 /** Helm renders values that were written for Bitnami's chart, and a node would take the result. No Kubernetes runs. */
 class HelmChartTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void theDefaultsPassLintAndAllHaveAnEffect() throws IOException {
@@ -31,7 +31,7 @@ class HelmChartTest {
 
         HelmRelease release = HelmRelease.of("");
         assertThat(release.notes()).doesNotContain("These values");
-        RabbitMqSettings settings = release.settings("shop-leveret-0", folder);
+        RabbitMqSettings settings = release.settings("shop-leveret-0", directory);
         assertThat(settings.remarks()).isEmpty();
         assertThat(settings.environment().get("LEVERET_DEFAULT_PASS")).hasSize(24);
         assertThat(release.spec("NetworkPolicy").at("/ingress/2").findValuesAsString("port"))
@@ -48,7 +48,7 @@ class HelmChartTest {
                 "containerPorts.stomp=1613");
 
         assertThat(release.notes()).doesNotContain("These values");
-        assertThat(release.settings("shop-leveret-0", folder).environment())
+        assertThat(release.settings("shop-leveret-0", directory).environment())
                 .containsEntry("LEVERET_STOMP", "true")
                 .containsEntry("LEVERET_STOMP_PORT", "1613")
                 .containsEntry("LEVERET_STOMP_TLS_PORT", "61614")
@@ -119,11 +119,11 @@ class HelmChartTest {
                 "mirroring.enabled=true",
                 "mirroring.definition.ha-mode=exactly",
                 "mirroring.definition.ha-params=2");
-        Path file =
-                Path.of(release.settings("shop-leveret-0", folder).environment().get("LEVERET_LOAD_DEFINITIONS"));
+        Path file = Path.of(
+                release.settings("shop-leveret-0", directory).environment().get("LEVERET_LOAD_DEFINITIONS"));
 
         assertThat(HelmRelease.YAML.readTree(
-                        folder.resolve(Path.of("/etc/rabbitmq").relativize(file))))
+                        directory.resolve(Path.of("/etc/rabbitmq").relativize(file))))
                 .isEqualTo(HelmRelease.YAML.readTree("""
                         policies:
                           - {name: helm-mirroring, vhost: /, pattern: ".*", apply-to: queues, priority: -1,
@@ -176,7 +176,7 @@ class HelmChartTest {
         expect(release.spec("StatefulSet"), "/replicas", "1");
         expect(release.spec("StatefulSet"), "/volumeClaimTemplates/0/spec/resources/requests/storage", "4Gi");
         expect(release.pod(), "/containers/0/resources/limits/memory", "1Gi");
-        assertThat(release.settings("shop-leveret-0", folder).environment())
+        assertThat(release.settings("shop-leveret-0", directory).environment())
                 .containsEntry("LEVERET_DEFAULT_USER", "shop")
                 .containsEntry("LEVERET_DEFAULT_PASS", "tea-and-biscuits")
                 .containsEntry("LEVERET_SECRET", Cookie.secret("three-hares-one-field"))
@@ -187,7 +187,7 @@ class HelmChartTest {
     @Test
     void threeNodesFindEachOtherAndHaveTlsAndDefinitions() throws IOException {
         HelmRelease release = HelmRelease.of("2-cluster-tls");
-        Map<String, String> node = release.settings("shop-leveret-1", folder).environment();
+        Map<String, String> node = release.settings("shop-leveret-1", directory).environment();
 
         String headless = release.spec("StatefulSet").path("serviceName").asString();
         expect(release.find("Service", headless), "/spec/publishNotReadyAddresses", "true");
@@ -242,7 +242,7 @@ class HelmChartTest {
     @Test
     void existingSecretsBalancerIngressAndLdapWork() throws IOException {
         HelmRelease release = HelmRelease.of("3-ingress-existing-secret");
-        RabbitMqSettings settings = release.settings("mq-2", folder);
+        RabbitMqSettings settings = release.settings("mq-2", directory);
 
         assertThat(settings.environment())
                 .containsEntry("LEVERET_DEFAULT_PASS", "mq-credentials/rabbitmq-password")
@@ -266,7 +266,7 @@ class HelmChartTest {
     @Test
     void ldapSearchesOverTlsWithTheCertificatesOfASecret() throws IOException {
         HelmRelease release = HelmRelease.of("7-ldap");
-        Map<String, String> node = release.settings("shop-leveret-0", folder).environment();
+        Map<String, String> node = release.settings("shop-leveret-0", directory).environment();
 
         assertThat(node)
                 .containsEntry("LEVERET_AUTH_BACKENDS", "ldap,internal")
@@ -282,7 +282,7 @@ class HelmChartTest {
         assertThat(release.file(node.get("LEVERET_LDAP_TLS_KEY"))).isEqualTo("directory/tls.key");
         assertThat(release.notes()).doesNotContain("These values");
         assertThat(HelmRelease.of("7-ldap", "ldap.uri=", "ldap.tls.startTls=true", "ldap.tls.skipVerify=true")
-                        .settings("shop-leveret-0", folder)
+                        .settings("shop-leveret-0", directory)
                         .environment())
                 .containsEntry("LEVERET_LDAP_PORT", "389")
                 .containsEntry("LEVERET_LDAP_USE_STARTTLS", "true")
@@ -314,7 +314,7 @@ class HelmChartTest {
         String[] on = {"ldap.enabled=true", "ldap.uri=ldap://dc1"};
 
         assertThat(HelmRelease.of("5-copied", on)
-                        .settings("shop-leveret-0", folder)
+                        .settings("shop-leveret-0", directory)
                         .environment())
                 .containsEntry("LEVERET_LDAP_SERVERS", "dc1");
         assertThatThrownBy(() -> HelmRelease.of("6-own-configuration", on))
@@ -325,7 +325,8 @@ class HelmChartTest {
     @Test
     void rarerValuesHaveTheirEffectAndAMisspeltOneIsNamed() throws IOException {
         HelmRelease release = HelmRelease.of("4-the-rest");
-        Map<String, String> node = release.settings("shop-rabbitmq-0", folder).environment();
+        Map<String, String> node =
+                release.settings("shop-rabbitmq-0", directory).environment();
 
         assertThat(node)
                 .containsEntry("LEVERET_VM_MEMORY_HIGH_WATERMARK", "512MiB")
@@ -343,7 +344,7 @@ class HelmChartTest {
     @Test
     void aWholeCopyOfBitnamisValuesInstallsUnlessItsConfigurationWasChanged() throws IOException {
         HelmRelease release = HelmRelease.of("5-copied");
-        RabbitMqSettings settings = release.settings("shop-leveret-0", folder);
+        RabbitMqSettings settings = release.settings("shop-leveret-0", directory);
 
         assertThat(settings.environment()).containsEntry("LEVERET_HEARTBEAT", "7");
         assertThat(settings.remarks()).isEmpty();

@@ -120,16 +120,16 @@ record HelmRelease(List<JsonNode> objects, String notes) {
     }
 
     /** What a node in this pod reads from its variables and files. */
-    RabbitMqSettings settings(String pod, Path folder) throws IOException {
+    RabbitMqSettings settings(String pod, Path directory) throws IOException {
         for (JsonNode source : volumeAt("/etc/rabbitmq").at("/projected/sources")) {
             for (JsonNode item : source.at("/secret/items")) {
-                Path file = folder.resolve(item.path("path").asString());
+                Path file = directory.resolve(item.path("path").asString());
                 Files.createDirectories(file.getParent());
                 Files.writeString(
                         file, secret(source.at("/secret/name"), item.path("key").asString()));
             }
         }
-        Map<String, String> environment = new HashMap<>(Map.of("LEVERET_CONFIG_DIR", folder.toString()));
+        Map<String, String> environment = new HashMap<>(Map.of("LEVERET_CONFIG_DIR", directory.toString()));
         for (JsonNode each : pod().at("/containers/0/env")) {
             JsonNode reference = each.at("/valueFrom/secretKeyRef");
             environment.put(
@@ -149,8 +149,8 @@ record HelmRelease(List<JsonNode> objects, String notes) {
         return secret(volumeAt(path.substring(0, slash)).at("/secret/secretName"), path.substring(slash + 1));
     }
 
-    JsonNode volumeAt(String folder) {
-        JsonNode mount = with(pod().at("/containers/0/volumeMounts"), "mountPath", folder);
+    JsonNode volumeAt(String directory) {
+        JsonNode mount = with(pod().at("/containers/0/volumeMounts"), "mountPath", directory);
         return with(pod().path("volumes"), "name", mount.path("name").asString());
     }
 

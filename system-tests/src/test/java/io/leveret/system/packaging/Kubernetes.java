@@ -22,10 +22,10 @@ final class Kubernetes implements AutoCloseable {
     private static final Path PROGRAMS = Path.of(
             System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"),
             "leveret/kubernetes/bin");
-    private static final int COMMAND_SECONDS_MAX = 900;
-    private static final int END_SECONDS_MAX = 300;
+    private static final int MAX_COMMAND_SECONDS = 900;
+    private static final int MAX_END_SECONDS = 300;
 
-    private final Path folder;
+    private final Path directory;
     private final Process process;
     private final String address;
 
@@ -42,11 +42,11 @@ final class Kubernetes implements AutoCloseable {
         Path top = Files.createDirectories(Cluster.HOME.resolve("system-tests/target/kubernetes"));
         String given = System.getProperty("kubernetes.images");
         Path images = given == null ? buildImages(top.resolve("images.tar")) : Cluster.HOME.resolve(given);
-        folder = Files.createTempDirectory(top, "");
-        Path errors = folder.resolve("cluster.err");
+        directory = Files.createTempDirectory(top, "");
+        Path errors = directory.resolve("cluster.err");
         process = new ProcessBuilder(
                         Path.of("src/test/kubernetes/cluster").toAbsolutePath().toString(),
-                        folder.toString(),
+                        directory.toString(),
                         images.toString())
                 .redirectError(errors.toFile())
                 .start();
@@ -93,8 +93,8 @@ final class Kubernetes implements AutoCloseable {
     }
 
     private Result run(String script) throws IOException, InterruptedException {
-        Path output = folder.resolve("command.out");
-        Path errors = folder.resolve("command.err");
+        Path output = directory.resolve("command.out");
+        Path errors = directory.resolve("command.err");
         ProcessBuilder builder = new ProcessBuilder("/bin/bash", "-ec", script)
                 .directory(Cluster.HOME.toFile())
                 .redirectOutput(output.toFile())
@@ -103,10 +103,10 @@ final class Kubernetes implements AutoCloseable {
         builder.environment()
                 .putAll(Map.of(
                         "PATH", PROGRAMS + ":/usr/bin:/bin",
-                        "HOME", folder.resolve("state").toString(),
-                        "KUBECONFIG", folder.resolve("kubeconfig").toString()));
+                        "HOME", directory.resolve("state").toString(),
+                        "KUBECONFIG", directory.resolve("kubeconfig").toString()));
         Process running = builder.start();
-        boolean hasEnded = running.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS);
+        boolean hasEnded = running.waitFor(MAX_COMMAND_SECONDS, TimeUnit.SECONDS);
         running.descendants().forEach(ProcessHandle::destroyForcibly);
         running.destroyForcibly();
         assertThat(hasEnded).as("%s ends", script).isTrue();
@@ -119,8 +119,8 @@ final class Kubernetes implements AutoCloseable {
     @Override
     public void close() throws IOException, InterruptedException {
         process.getOutputStream().close();
-        assertThat(process.waitFor(END_SECONDS_MAX, TimeUnit.SECONDS) && process.exitValue() == 0)
-                .as("Kubernetes ends and removes its cgroups, see %s", folder)
+        assertThat(process.waitFor(MAX_END_SECONDS, TimeUnit.SECONDS) && process.exitValue() == 0)
+                .as("Kubernetes ends and removes its cgroups, see %s", directory)
                 .isTrue();
     }
 }

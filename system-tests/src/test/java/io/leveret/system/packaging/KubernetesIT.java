@@ -222,7 +222,7 @@ class KubernetesIT {
 
     /** Long enough for ten JVMs and Kubernetes on two cores. */
     private static ConditionFactory await(String what) {
-        return Awaitility.await(what + ", see " + cluster.folder())
+        return Awaitility.await(what + ", see " + cluster.directory())
                 .atMost(Duration.ofMinutes(5))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(1))

@@ -38,7 +38,7 @@ class MemoryLimitIT {
     private static DockerEngine engine;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeAll
     static void build() throws Exception {
@@ -59,7 +59,7 @@ class MemoryLimitIT {
     private void flood(String file, String limit, List<String> services) throws Exception {
         try (ComposeProject project = ComposeProject.ours(engine, file)) {
             project.add(Files.writeString(
-                    folder.resolve("limits.yml"),
+                    directory.resolve("limits.yml"),
                     services.stream()
                             .map(each -> "  %s: { mem_limit: %s, memswap_limit: %2$s }\n".formatted(each, limit))
                             .collect(Collectors.joining("", "services:\n", ""))));

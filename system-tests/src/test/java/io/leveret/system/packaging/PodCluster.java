@@ -30,7 +30,7 @@ final class PodCluster extends BrokerCluster {
                 .shell("kubectl get pods -o name -l app.kubernetes.io/instance=mq")
                 .lines()
                 .toList()) {
-            Path file = folder().resolve(pod.replace("pod/", "") + ".log");
+            Path file = directory().resolve(pod.replace("pod/", "") + ".log");
             if (!Files.exists(file)) {
                 ErrorLines.watch(new LogFile(file));
             }

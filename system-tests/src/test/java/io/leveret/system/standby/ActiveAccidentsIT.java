@@ -61,7 +61,7 @@ class ActiveAccidentsIT {
             load.fill(20);
             passive.ctl("standby", "follow", Site.uris(active.ports()));
             passive.catchUp();
-            Path copy = one.folder().resolve("copy");
+            Path copy = one.directory().resolve("copy");
             one.stop(1);
             Lab.run("cp", "-a", one.data(1).toString(), copy.toString());
             one.restart(1);
@@ -69,7 +69,7 @@ class ActiveAccidentsIT {
             passive.catchUp();
 
             one.kill(1);
-            Files.move(one.data(1), one.folder().resolve("lost"));
+            Files.move(one.data(1), one.directory().resolve("lost"));
             Files.move(copy, one.data(1));
             one.restart(1);
             load.fill(50);

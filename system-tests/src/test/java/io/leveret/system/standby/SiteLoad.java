@@ -33,17 +33,17 @@ import java.util.stream.IntStream;
  * stays. Times are milliseconds since 1970.
  */
 final class SiteLoad implements AutoCloseable {
-    private static final int MESSAGES_MAX = 8_000_000;
+    private static final int MAX_MESSAGES = 8_000_000;
     private static final int BODY_BYTES = 100;
-    private static final int UNCONFIRMED_MAX = 5_000;
+    private static final int MAX_UNCONFIRMED = 5_000;
     private static final int TURN_MILLIS = 10;
 
     private final List<Integer> ports;
     private final String vhost;
     private final int queues;
-    private final AtomicLongArray confirmedAt = new AtomicLongArray(MESSAGES_MAX);
-    private final AtomicIntegerArray confirmMicros = new AtomicIntegerArray(MESSAGES_MAX);
-    private final AtomicLongArray ackedAt = new AtomicLongArray(MESSAGES_MAX);
+    private final AtomicLongArray confirmedAt = new AtomicLongArray(MAX_MESSAGES);
+    private final AtomicIntegerArray confirmMicros = new AtomicIntegerArray(MAX_MESSAGES);
+    private final AtomicLongArray ackedAt = new AtomicLongArray(MAX_MESSAGES);
     private final AtomicInteger sent = new AtomicInteger();
     private final AtomicInteger confirmed = new AtomicInteger();
     private final AtomicInteger repeated = new AtomicInteger();
@@ -73,7 +73,7 @@ final class SiteLoad implements AutoCloseable {
             }
             Unconfirmed unconfirmed = new Unconfirmed(channel);
             while (sent.get() < backlog) {
-                unconfirmed.publish(Math.min(UNCONFIRMED_MAX, backlog - sent.get()));
+                unconfirmed.publish(Math.min(MAX_UNCONFIRMED, backlog - sent.get()));
                 channel.waitForConfirmsOrDie(120_000);
             }
         }
@@ -174,7 +174,7 @@ final class SiteLoad implements AutoCloseable {
         long done = 0;
         while (channel.isOpen() && (isRunning || !unconfirmed.bySequence.isEmpty())) {
             long due = (System.nanoTime() - begin) / 1_000 * perSecond / 1_000_000;
-            if (isRunning && unconfirmed.bySequence.size() < UNCONFIRMED_MAX) {
+            if (isRunning && unconfirmed.bySequence.size() < MAX_UNCONFIRMED) {
                 int count = (int) Math.min(due - done, perSecond);
                 unconfirmed.publish(count);
                 permits.release(count);

@@ -34,7 +34,7 @@ class StandbyIT {
     private static final long CALM_MILLIS = 1_000;
     private static final int EXIT_FATAL = 70;
     private static final int QUEUES = 5;
-    private static final int CONFIRMED_MIN = 500;
+    private static final int MIN_CONFIRMED = 500;
     private static final String BACKLOG = "backlog";
     private static final int BACKLOG_PER_TAKEOVER = 1_000;
 
@@ -70,7 +70,7 @@ class StandbyIT {
                 Strike strike = Strike.values()[(turn - 1) % Strike.values().length];
                 strike(pair, strike, turn, active, next);
                 active = next;
-                assertThat(problems).as("see %s", pair.folder()).isEmpty();
+                assertThat(problems).as("see %s", pair.directory()).isEmpty();
             }
             assertThat(backlog(pair, active))
                     .isEqualTo(IntStream.range(0, published).boxed().toList());
@@ -91,9 +91,10 @@ class StandbyIT {
         }
         History history = new History();
         try (Workload load = new Workload(pair, StandbyPair.PROCESSES, queues, history)) {
-            await("messages flow").until(() -> history.confirmed() > CONFIRMED_MIN);
+            await("messages flow").until(() -> history.confirmed() > MIN_CONFIRMED);
             long epoch = pair.epoch();
-            Witness witness = new Witness(pair.epochFolder(epoch), pair.folder().resolve("witness-" + turn));
+            Witness witness =
+                    new Witness(pair.epochDirectory(epoch), pair.directory().resolve("witness-" + turn));
             long struck = System.nanoTime();
             begin(pair, strike, active);
             await("another process has the data")
@@ -105,7 +106,7 @@ class StandbyIT {
             if (strike == Strike.FREEZE) {
                 await().atMost(PATIENCE)
                         .pollInterval(Duration.ofMillis(10))
-                        .until(() -> Files.exists(pair.epochFolder(epoch + 1)));
+                        .until(() -> Files.exists(pair.epochDirectory(epoch + 1)));
                 pair.signal(active, "CONT");
             }
             await("the next process is ready")
@@ -117,7 +118,7 @@ class StandbyIT {
             problems.addAll(witness.writtenAfter(taken));
             pair.launch(active);
             long before = history.confirmed();
-            await("messages flow again").atMost(PATIENCE).until(() -> history.confirmed() > before + CONFIRMED_MIN);
+            await("messages flow again").atMost(PATIENCE).until(() -> history.confirmed() > before + MIN_CONFIRMED);
             load.stopPublishing();
             await("all publishes are answered").atMost(PATIENCE).until(load::isAnswered);
             awaitEmpty(pair, next, queues, history);

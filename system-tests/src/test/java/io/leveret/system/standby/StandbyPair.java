@@ -32,7 +32,7 @@ final class StandbyPair extends BrokerCluster {
     StandbyPair() throws IOException, InterruptedException {
         super("standby");
         Files.createDirectory(data(1));
-        hangingDisk = Preload.library("hanging-disk", folder());
+        hangingDisk = Preload.library("hanging-disk", directory());
     }
 
     private int port(int process, int which) {
@@ -61,7 +61,7 @@ final class StandbyPair extends BrokerCluster {
     /** Both have the same. */
     @Override
     public Path data(int process) {
-        return folder().resolve("data");
+        return directory().resolve("data");
     }
 
     @Override
@@ -86,7 +86,7 @@ final class StandbyPair extends BrokerCluster {
     }
 
     private Path hangs(int process) {
-        return folder().resolve("hangs-" + process);
+        return directory().resolve("hangs-" + process);
     }
 
     /** From now on, or no longer, an fsync of this process does not return. */
@@ -141,7 +141,7 @@ final class StandbyPair extends BrokerCluster {
                 .toMillis();
     }
 
-    Path epochFolder(long epoch) {
+    Path epochDirectory(long epoch) {
         return data(1).resolve(String.format("epoch-%08d", epoch));
     }
 }

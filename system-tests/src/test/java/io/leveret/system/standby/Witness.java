@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 final class Witness {
     private final Map<Path, Path> kept = new LinkedHashMap<>();
 
-    /** @param folder a new one for the names, on the same disk */
-    Witness(Path epoch, Path folder) throws IOException {
-        Files.createDirectories(folder);
+    /** @param directory a new one for the names, on the same disk */
+    Witness(Path epoch, Path directory) throws IOException {
+        Files.createDirectories(directory);
         try (Stream<Path> files = Files.walk(epoch)) {
             for (Path each : files.filter(Files::isRegularFile).toList()) {
-                Path name = folder.resolve(String.valueOf(kept.size()));
+                Path name = directory.resolve(String.valueOf(kept.size()));
                 try {
                     Files.createLink(name, each);
                     kept.put(epoch.relativize(each), name);

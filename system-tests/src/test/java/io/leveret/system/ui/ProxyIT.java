@@ -19,11 +19,11 @@ import org.openqa.selenium.Cookie;
 @OnSharedCluster
 class ProxyIT {
     @Test
-    void anOperatorFollowsAnOldLinkLogsInAndAddsAPolicy(@TempDir Path folder) throws Exception {
+    void anOperatorFollowsAnOldLinkLogsInAndAddsAPolicy(@TempDir Path directory) throws Exception {
         Requirement.needs("haproxy", Balancer.PROGRAM, "-v");
         Cluster cluster = Cluster.shared();
         cluster.api("PUT", "/api/queues/%2F/proxied", "{\"durable\":true}");
-        try (Balancer proxy = Balancer.beforeAdmin(cluster, certificate(folder), "");
+        try (Balancer proxy = Balancer.beforeAdmin(cluster, certificate(directory), "");
                 Operator operator = new Operator(root(proxy))) {
             operator.logsInFor("/#/queues/%2F/proxied");
             operator.reads("h1", "proxied");
@@ -56,10 +56,10 @@ class ProxyIT {
         return "https://localhost:" + proxy.port() + "/mq";
     }
 
-    static Path certificate(Path folder) throws Exception {
-        new Certificates(folder);
+    static Path certificate(Path directory) throws Exception {
+        new Certificates(directory);
         return Files.writeString(
-                folder.resolve("proxy.pem"),
-                Files.readString(folder.resolve("server.pem")) + Files.readString(folder.resolve("server.key")));
+                directory.resolve("proxy.pem"),
+                Files.readString(directory.resolve("server.pem")) + Files.readString(directory.resolve("server.key")));
     }
 }

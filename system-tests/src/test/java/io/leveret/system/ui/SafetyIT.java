@@ -76,7 +76,7 @@ class SafetyIT {
         assertThat(messages()).isZero();
         assertThat(cluster.ctl(1, "cluster_status").out())
                 .containsSubsequence("Incomplete queues", LEADER, "keep its disk", QUEUE, "about 120");
-        Path log = cluster.folder().resolve("rabbit" + cluster.leader(QUEUE) + ".log");
+        Path log = cluster.directory().resolve("rabbit" + cluster.leader(QUEUE) + ".log");
         await().untilAsserted(() -> assertThat(log)
                 .content()
                 .containsPattern("unclean promotion.*" + QUEUE + ".*" + LEADER)

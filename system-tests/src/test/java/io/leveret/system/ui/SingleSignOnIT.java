@@ -212,7 +212,9 @@ class SingleSignOnIT {
         operator.logsIn();
         operator.reads(USER, "guest", "administrator");
         for (String log : List.of("admin.log", "other-admin.log", "rabbit1.log")) {
-            assertThat(Files.readString(cluster.folder().resolve(log))).as(log).doesNotContainPattern("[\\w-]{256}");
+            assertThat(Files.readString(cluster.directory().resolve(log)))
+                    .as(log)
+                    .doesNotContainPattern("[\\w-]{256}");
         }
     }
 

@@ -196,7 +196,7 @@ final class StoredState {
             }
         }
         for (int node = 1; node <= 3; node++) {
-            assertThat(Files.readAllLines(cluster.folder().resolve("rabbit" + node + ".log")))
+            assertThat(Files.readAllLines(cluster.directory().resolve("rabbit" + node + ".log")))
                     .noneMatch(line ->
                             line.matches(".*(damage on disk|disk corruption|is corrupt|unreadable|another cluster).*"));
         }

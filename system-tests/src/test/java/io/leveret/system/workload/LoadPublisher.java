@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Publishes with confirms. A publish without an answer is never sent again, so each message is published once. */
 public final class LoadPublisher extends LoadClient {
     /** Publishes of a channel that may wait for their answers. */
-    private static final int UNANSWERED_MAX = 500;
+    private static final int MAX_UNANSWERED = 500;
 
     private final String exchange;
     private final List<String> queues;
@@ -75,7 +75,7 @@ public final class LoadPublisher extends LoadClient {
 
     @Override
     void work() throws IOException {
-        for (int i = 0; i < perTurn && publishedSoFar < publishedMax && unanswered.size() <= UNANSWERED_MAX; i++) {
+        for (int i = 0; i < perTurn && publishedSoFar < publishedMax && unanswered.size() <= MAX_UNANSWERED; i++) {
             for (String queue : queues) {
                 publish(queue);
             }

@@ -53,67 +53,67 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
                 || HttpMethod.OPTIONS.matches(request.getMethod())) {
             return true;
         }
-        CrossSiteGuard.refuseChange(request);
+        CrossSiteGuard.rejectCrossSiteChange(request);
         String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
         if (authorization == null) {
             response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
-            response.setHeader(HttpHeaders.WWW_AUTHENTICATE, usualScheme() + REALM);
+            response.setHeader(HttpHeaders.WWW_AUTHENTICATE, defaultScheme() + REALM);
             return false;
         }
-        SignedInUser user = authenticated(authorization, request.getRemoteAddr());
+        SignedInUser user = authenticate(authorization, request.getRemoteAddr());
         SecurityContextHolder.getContext()
                 .setAuthentication(UsernamePasswordAuthenticationToken.authenticated(user, null, List.of()));
         checkTags(user, method);
         checkVhost(user, method, request);
-        DryRun.refuseUnlessHonoured(request, method);
+        DryRun.rejectIfUnsupported(request, method);
         return true;
     }
 
-    private SignedInUser authenticated(String authorization, String peerHost) {
+    private SignedInUser authenticate(String authorization, String peerHost) {
         Optional<AuthenticatedUser> user = Optional.empty();
-        boolean isBearer = has(authorization, BEARER);
+        boolean isBearer = hasScheme(authorization, BEARER);
         if (isBearer) {
             user = queries.authenticate(
                     LoginKind.TOKEN,
-                    token(authorization.substring(BEARER.length()).strip(), peerHost));
-        } else if (has(authorization, BASIC)) {
+                    tokenCredentials(authorization.substring(BEARER.length()).strip(), peerHost));
+        } else if (hasScheme(authorization, BASIC)) {
             if (!settings.hasBasicAuth()) {
                 throw denied("HTTP access denied: basic auth disabled");
             }
             user = queries.authenticate(
                     LoginKind.PASSWORD,
-                    credentials(authorization.substring(BASIC.length()).strip(), peerHost));
+                    basicCredentials(authorization.substring(BASIC.length()).strip(), peerHost));
         }
-        String challenge = (isBearer ? BEARER : usualScheme()) + REALM;
+        String challenge = (isBearer ? BEARER : defaultScheme()) + REALM;
         return SignedInUser.of(
                 user.orElseThrow(() -> new ApiException(401, "not_authorized", "Login failed")
-                        .header(HttpHeaders.WWW_AUTHENTICATE, challenge)),
+                        .withHeader(HttpHeaders.WWW_AUTHENTICATE, challenge)),
                 queries);
     }
 
-    private String usualScheme() {
+    private String defaultScheme() {
         return settings.hasBasicAuth() ? BASIC : BEARER;
     }
 
-    private static boolean has(String authorization, String scheme) {
+    private static boolean hasScheme(String authorization, String scheme) {
         return authorization.regionMatches(true, 0, scheme, 0, scheme.length());
     }
 
-    private static Credentials token(String token, String peerHost) {
+    private static Credentials tokenCredentials(String token, String peerHost) {
         if (token.length() > Credentials.SECRET_BYTES_MAX) {
             throw ApiException.badRequest("the token exceeds the limit of " + Credentials.SECRET_BYTES_MAX + " bytes");
         }
         return new Credentials("", token, peerHost);
     }
 
-    private static Credentials credentials(String encoded, String peerHost) {
+    private static Credentials basicCredentials(String encoded, String peerHost) {
         try {
             String pair = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
             int colon = pair.indexOf(':');
             if (colon >= 0) {
                 return new Credentials(pair.substring(0, colon), pair.substring(colon + 1), peerHost);
             }
-        } catch (IllegalArgumentException notBase64) {
+        } catch (IllegalArgumentException e) {
             // The exception below covers this case and a missing colon.
         }
         throw new ApiException(400, "bad_request", "invalid Authorization header (expected base64 of name:password)");
@@ -123,12 +123,12 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
         if (!user.has(Tag.MANAGEMENT)) {
             throw denied("Not management user");
         }
-        RequiresTag needs = needs(method);
-        if (needs == null || user.has(needs.value())) {
+        RequiresTag requiredTag = requiredTag(method);
+        if (requiredTag == null || user.has(requiredTag.value())) {
             return;
         }
         throw denied(
-                switch (needs.value()) {
+                switch (requiredTag.value()) {
                     case ADMINISTRATOR -> "Not administrator user";
                     case MONITORING -> "Not monitor user";
                     case POLICYMAKER, MANAGEMENT -> "User not authorised to access object";
@@ -141,16 +141,18 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
                 (Map<String, String>) request.getAttribute(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE);
         String vhost = variables == null ? null : variables.get("vhost");
         if (vhost != null && !user.maySee(vhost)) {
-            RequiresTag needs = needs(method);
-            boolean isPolicy = needs != null && needs.value() == Tag.POLICYMAKER;
+            RequiresTag requiredTag = requiredTag(method);
+            boolean isPolicy = requiredTag != null && requiredTag.value() == Tag.POLICYMAKER;
             throw denied(
                     isPolicy ? "User not authorised to access object" : "User not authorised to access virtual host");
         }
     }
 
-    public static @Nullable RequiresTag needs(HandlerMethod method) {
-        RequiresTag own = method.getMethodAnnotation(RequiresTag.class);
-        return own != null ? own : method.getBeanType().getAnnotation(RequiresTag.class);
+    public static @Nullable RequiresTag requiredTag(HandlerMethod method) {
+        RequiresTag methodAnnotation = method.getMethodAnnotation(RequiresTag.class);
+        return methodAnnotation != null
+                ? methodAnnotation
+                : method.getBeanType().getAnnotation(RequiresTag.class);
     }
 
     /** Status 401 with this reason. */

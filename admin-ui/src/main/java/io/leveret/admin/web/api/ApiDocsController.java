@@ -20,7 +20,7 @@ class ApiDocsController {
 
     @GetMapping({"/api", "/doc/stats.html"})
     @PublicEndpoint
-    ResponseEntity<Void> elsewhere(HttpServletRequest request) {
+    ResponseEntity<Void> redirectToDocs(HttpServletRequest request) {
         return ResponseEntity.status(HttpStatus.MOVED_PERMANENTLY)
                 .header(HttpHeaders.LOCATION, request.getContextPath() + PAGE)
                 .build();
@@ -31,16 +31,16 @@ class ApiDocsController {
     String page(Model model) throws IOException {
         model.addAttribute(
                 "topics",
-                Operation.all().stream()
+                Operation.loadAll().stream()
                         .collect(Collectors.groupingBy(Operation::topic, LinkedHashMap::new, Collectors.toList())));
         return "api";
     }
 
     @GetMapping("/api/openapi.json")
     @PublicEndpoint
-    ResponseEntity<Object> description(HttpServletRequest request) throws IOException {
+    ResponseEntity<Object> openApi(HttpServletRequest request) throws IOException {
         return ResponseEntity.ok()
                 .contentType(MediaType.APPLICATION_JSON)
-                .body(OpenApiGenerator.of(Operation.all(), request.getContextPath()));
+                .body(OpenApiGenerator.of(Operation.loadAll(), request.getContextPath()));
     }
 }

@@ -27,70 +27,69 @@ import org.springframework.web.multipart.MultipartException;
 @Order(Ordered.HIGHEST_PRECEDENCE)
 class ApiErrorHandler {
     @ExceptionHandler
-    ResponseEntity<Object> refusedHere(ApiException problem) {
-        ResponseEntity.BodyBuilder answer =
-                ResponseEntity.status(problem.status()).contentType(MediaType.APPLICATION_JSON);
-        problem.headers().forEach((name, value) -> answer.header(name, value));
-        return answer.body(problem.body());
+    ResponseEntity<Object> handleApiException(ApiException e) {
+        ResponseEntity.BodyBuilder response = ResponseEntity.status(e.status()).contentType(MediaType.APPLICATION_JSON);
+        e.headers().forEach((name, value) -> response.header(name, value));
+        return response.body(e.body());
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> refusedByNode(BrokerRefusedException refused) {
-        return ResponseEntity.status(refused.status())
+    ResponseEntity<Object> handleNodeRefusal(BrokerRefusedException e) {
+        return ResponseEntity.status(e.status())
                 .contentType(MediaType.APPLICATION_JSON)
-                .body(refused.body().isBlank() ? refused.error() : Json.parse(refused.body()));
+                .body(e.body().isBlank() ? e.error() : Json.parse(e.body()));
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> unavailable(BrokerUnavailableException unavailable) {
-        return error(503, "unavailable", String.valueOf(unavailable.getMessage()));
+    ResponseEntity<Object> handleUnavailable(BrokerUnavailableException e) {
+        return errorResponse(503, "unavailable", String.valueOf(e.getMessage()));
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> backendUnavailable(AuthBackendUnavailableException unavailable) {
-        return error(503, AuthBackendUnavailableException.ERROR, String.valueOf(unavailable.getMessage()));
+    ResponseEntity<Object> handleBackendUnavailable(AuthBackendUnavailableException e) {
+        return errorResponse(503, AuthBackendUnavailableException.ERROR, String.valueOf(e.getMessage()));
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> unknownOutcome(UnknownOutcomeException unknown) {
-        return error(504, "unknown_outcome", String.valueOf(unknown.getMessage()));
+    ResponseEntity<Object> handleUnknownOutcome(UnknownOutcomeException e) {
+        return errorResponse(504, "unknown_outcome", String.valueOf(e.getMessage()));
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> noMemory(RequestBodyLimiter.RefusedException refused) {
-        String error = refused.status() == 413 ? "payload_too_large" : "unavailable";
-        return error(refused.status(), error, String.valueOf(refused.getMessage()));
+    ResponseEntity<Object> handleBodyRefused(RequestBodyLimiter.RefusedException e) {
+        String error = e.status() == 413 ? "payload_too_large" : "unavailable";
+        return errorResponse(e.status(), error, String.valueOf(e.getMessage()));
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> unreadableForm(MultipartException unreadable) {
-        if (unreadable.getCause() instanceof RequestBodyLimiter.RefusedException refused) {
-            return noMemory(refused);
+    ResponseEntity<Object> handleUnreadableForm(MultipartException e) {
+        if (e.getCause() instanceof RequestBodyLimiter.RefusedException refusal) {
+            return handleBodyRefused(refusal);
         }
-        if (unreadable instanceof MaxUploadSizeExceededException) {
-            return error(413, "payload_too_large", "the file is too large");
+        if (e instanceof MaxUploadSizeExceededException) {
+            return errorResponse(413, "payload_too_large", "the file is too large");
         }
-        Throwable cause = unreadable.getMostSpecificCause();
-        return error(400, "bad_request", "the form cannot be read: " + cause.getMessage());
+        Throwable cause = e.getMostSpecificCause();
+        return errorResponse(400, "bad_request", "the form cannot be read: " + cause.getMessage());
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> unreadableQuery(InvalidParameterException unreadable) {
-        return error(400, "bad_request", "the query cannot be read: " + unreadable.getMessage());
+    ResponseEntity<Object> handleUnreadableQuery(InvalidParameterException e) {
+        return errorResponse(400, "bad_request", "the query cannot be read: " + e.getMessage());
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> wrongParameter(MethodArgumentTypeMismatchException wrong) {
-        return error(400, "bad_request", "invalid value '" + wrong.getValue() + "' for parameter " + wrong.getName());
+    ResponseEntity<Object> handleInvalidParameter(MethodArgumentTypeMismatchException e) {
+        return errorResponse(400, "bad_request", "invalid value '" + e.getValue() + "' for parameter " + e.getName());
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> unreadableBody(HttpMessageNotReadableException unreadable) {
-        Throwable cause = unreadable.getMostSpecificCause();
-        return error(400, "bad_request", "the body cannot be read: " + cause.getMessage());
+    ResponseEntity<Object> handleUnreadableBody(HttpMessageNotReadableException e) {
+        Throwable cause = e.getMostSpecificCause();
+        return errorResponse(400, "bad_request", "the body cannot be read: " + cause.getMessage());
     }
 
-    private static ResponseEntity<Object> error(int status, String error, String reason) {
+    private static ResponseEntity<Object> errorResponse(int status, String error, String reason) {
         return ResponseEntity.status(status)
                 .contentType(MediaType.APPLICATION_JSON)
                 .body(new ApiError(error, reason));

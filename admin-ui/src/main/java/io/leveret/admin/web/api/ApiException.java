@@ -28,12 +28,12 @@ public final class ApiException extends RuntimeException {
     }
 
     /** The value, or a 404 when there is none. */
-    public static <T> T found(Optional<T> object) {
-        return object.orElseThrow(ApiException::notFound);
+    public static <T> T orNotFound(Optional<T> value) {
+        return value.orElseThrow(ApiException::notFound);
     }
 
     /** Adds a header to the answer. */
-    public ApiException header(String name, String value) {
+    public ApiException withHeader(String name, String value) {
         headers.put(name, value);
         return this;
     }

@@ -11,14 +11,14 @@ public final class ApiResponses {
     private ApiResponses() {}
 
     /** Passes on the node's status, location and body. */
-    public static ResponseEntity<Object> of(CommandResponse answer) {
-        ResponseEntity.BodyBuilder response = ResponseEntity.status(answer.status());
-        String location = answer.location();
+    public static ResponseEntity<Object> of(CommandResponse nodeResponse) {
+        ResponseEntity.BodyBuilder response = ResponseEntity.status(nodeResponse.status());
+        String location = nodeResponse.location();
         if (location != null) {
             response.header(HttpHeaders.LOCATION, location);
         }
-        return answer.body().isBlank()
+        return nodeResponse.body().isBlank()
                 ? response.build()
-                : response.contentType(MediaType.APPLICATION_JSON).body(Json.parse(answer.body()));
+                : response.contentType(MediaType.APPLICATION_JSON).body(Json.parse(nodeResponse.body()));
     }
 }

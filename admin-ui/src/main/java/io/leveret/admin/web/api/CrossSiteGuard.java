@@ -10,23 +10,23 @@ import org.springframework.http.HttpHeaders;
  * Programs such as curl send no such header and are always accepted.
  */
 final class CrossSiteGuard {
-    private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
-    private static final Set<String> OWN = Set.of("same-origin", "none");
+    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
+    private static final Set<String> TRUSTED_FETCH_SITES = Set.of("same-origin", "none");
 
     private CrossSiteGuard() {}
 
-    static void refuseChange(HttpServletRequest request) {
-        if (!READING.contains(request.getMethod()) && isFromOtherSite(request)) {
+    static void rejectCrossSiteChange(HttpServletRequest request) {
+        if (!SAFE_METHODS.contains(request.getMethod()) && isCrossSite(request)) {
             throw new ApiException(
                     403, "forbidden", "cross-site request refused: a page of another origin may not make changes");
         }
     }
 
     /** Older browsers, and all browsers on plain HTTP, send only {@code PublishId}. */
-    private static boolean isFromOtherSite(HttpServletRequest request) {
+    private static boolean isCrossSite(HttpServletRequest request) {
         String site = request.getHeader("Sec-Fetch-Site");
         if (site != null) {
-            return !OWN.contains(site);
+            return !TRUSTED_FETCH_SITES.contains(site);
         }
         String origin = request.getHeader(HttpHeaders.ORIGIN);
         return origin != null && !authority(origin).equalsIgnoreCase(request.getHeader(HttpHeaders.HOST));
@@ -34,7 +34,7 @@ final class CrossSiteGuard {
 
     /** The host and port of an origin. An origin without a host, such as {@code null}, is returned unchanged. */
     private static String authority(String origin) {
-        int scheme = origin.indexOf("://");
-        return scheme < 0 ? origin : origin.substring(scheme + 3);
+        int schemeEnd = origin.indexOf("://");
+        return schemeEnd < 0 ? origin : origin.substring(schemeEnd + 3);
     }
 }

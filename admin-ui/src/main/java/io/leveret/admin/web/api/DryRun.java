@@ -9,15 +9,15 @@ import org.springframework.web.method.HandlerMethod;
 public final class DryRun {
     private DryRun() {}
 
-    public static boolean isAskedBy(HttpServletRequest request) {
+    public static boolean isRequested(HttpServletRequest request) {
         return Stream.of("dry-run", "dry_run")
                 .map(request::getParameter)
                 .anyMatch(value -> value != null && !value.equals("false"));
     }
 
-    static void refuseUnlessHonoured(HttpServletRequest request, HandlerMethod handler) {
+    static void rejectIfUnsupported(HttpServletRequest request, HandlerMethod handler) {
         boolean isQuery = HttpMethod.GET.matches(request.getMethod()) || HttpMethod.HEAD.matches(request.getMethod());
-        if (!isQuery && !handler.hasMethodAnnotation(SupportsDryRun.class) && isAskedBy(request)) {
+        if (!isQuery && !handler.hasMethodAnnotation(SupportsDryRun.class) && isRequested(request)) {
             throw ApiException.badRequest("only policies and definitions have a dry run; nothing was changed");
         }
     }

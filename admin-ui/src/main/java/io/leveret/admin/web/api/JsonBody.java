@@ -16,7 +16,7 @@ import tools.jackson.databind.util.RawValue;
 /** The body of a request, read by {@link LenientJson}. Errors have the texts that clients know from RabbitMQ. */
 public final class JsonBody {
     /** These take about 100 MB at most. */
-    private static final int VALUES_MAX = 1_000_000;
+    private static final int MAX_VALUES = 1_000_000;
 
     private final Map<String, Object> fields;
 
@@ -26,27 +26,28 @@ public final class JsonBody {
 
     /** Reads an object. An empty body and {@code null} become an object without fields. */
     public static JsonBody of(byte @Nullable [] body) {
-        return read(body, "not_json", null);
+        return parse(body, "not_json", null);
     }
 
     /**
      * Reads a large object that is only passed on. The elements of its lists stay texts, which take far less memory.
      *
-     * @param notJson the beginning of the error's reason when the body is not JSON
+     * @param errorPrefix the beginning of the error's reason when the body is not JSON
      */
-    public static JsonBody packed(byte @Nullable [] body, String notJson) {
-        return read(body, notJson, element -> new RawValue(Json.text(element)));
+    public static JsonBody withRawElements(byte @Nullable [] body, String errorPrefix) {
+        return parse(body, errorPrefix, element -> new RawValue(Json.serialize(element)));
     }
 
-    private static JsonBody read(byte @Nullable [] body, String notJson, @Nullable UnaryOperator<Object> packing) {
+    private static JsonBody parse(
+            byte @Nullable [] body, String errorPrefix, @Nullable UnaryOperator<Object> elementMapper) {
         if (body == null || body.length == 0) {
             return new JsonBody(new LinkedHashMap<>());
         }
         Object value;
         try {
-            value = LenientJson.read(body, VALUES_MAX, packing);
-        } catch (NotJsonException fault) {
-            throw ApiException.badRequest(notJson + ": " + fault.getMessage());
+            value = LenientJson.read(body, MAX_VALUES, elementMapper);
+        } catch (NotJsonException e) {
+            throw ApiException.badRequest(errorPrefix + ": " + e.getMessage());
         }
         if (value == null) {
             return new JsonBody(new LinkedHashMap<>());
@@ -56,7 +57,7 @@ public final class JsonBody {
                     + "Is the input doubly-JSON-encoded?");
         }
         if (!(value instanceof Map<?, ?> map)) {
-            throw ApiException.badRequest(notJson + ": expected an object in braces, not "
+            throw ApiException.badRequest(errorPrefix + ": expected an object in braces, not "
                     + (value instanceof List<?> ? "a list" : value.toString()));
         }
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -101,10 +102,10 @@ public final class JsonBody {
         return fields;
     }
 
-    public boolean bool(String key, boolean otherwise) {
+    public boolean bool(String key, boolean defaultValue) {
         Object value = fields.get(key);
         if (value == null) {
-            return otherwise;
+            return defaultValue;
         }
         if (value instanceof Boolean bool) {
             return bool;
@@ -116,10 +117,10 @@ public final class JsonBody {
     }
 
     /** A text. A number becomes its digits. */
-    public String text(String key, String otherwise) {
+    public String text(String key, String defaultValue) {
         Object value = fields.get(key);
         if (value == null) {
-            return otherwise;
+            return defaultValue;
         }
         if (value instanceof String text) {
             return text;
@@ -131,17 +132,17 @@ public final class JsonBody {
     }
 
     /** A whole number, also when it is written as a string. */
-    public int integer(String key, int otherwise) {
+    public int integer(String key, int defaultValue) {
         Object value = fields.get(key);
         if (value == null) {
-            return otherwise;
+            return defaultValue;
         }
         if (value instanceof Integer number) {
             return number;
         }
         try {
             return Integer.parseInt(value.toString().strip());
-        } catch (NumberFormatException notOne) {
+        } catch (NumberFormatException e) {
             throw ApiException.badRequest(List.of("not_int", key));
         }
     }
@@ -166,27 +167,30 @@ public final class JsonBody {
     }
 
     /** A list of words, or a text with commas between them. */
-    public List<String> words(String key) {
+    public List<String> stringList(String key) {
         Object value = fields.get(key);
         if (value == null) {
             return List.of();
         }
-        List<String> words = new ArrayList<>();
+        List<String> strings = new ArrayList<>();
         if (value instanceof List<?> list) {
-            list.forEach(word -> words.add(String.valueOf(word).strip()));
+            list.forEach(item -> strings.add(String.valueOf(item).strip()));
         } else if (value instanceof String text) {
-            words.addAll(List.of(text.split(",", -1)));
+            strings.addAll(List.of(text.split(",", -1)));
         } else {
             throw ApiException.badRequest(List.of("not_a_list", key));
         }
-        return words.stream().map(String::strip).filter(word -> !word.isEmpty()).toList();
+        return strings.stream()
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .toList();
     }
 
     /** Refuses a text that is not base64. */
     public static void requireBase64(String text) {
         try {
             Base64.getDecoder().decode(text);
-        } catch (IllegalArgumentException bad) {
+        } catch (IllegalArgumentException e) {
             throw ApiException.badRequest(List.of("not_base64", text));
         }
     }

@@ -24,21 +24,21 @@ import org.springframework.web.filter.OncePerRequestFilter;
  * Spring would rebuild the body of a form from its decoded parameters, which changes it. Only definitions can be
  * uploaded as a file in a form.
  *
- * <p>Bound: a body has at most {@value #BODY_BYTES_MAX} bytes, and definitions have {@value #DEFINITIONS_BYTES_MAX}.
+ * <p>Bound: a body has at most {@value #MAX_BODY_BYTES} bytes, and definitions have {@value #MAX_DEFINITIONS_BYTES}.
  * Only handlers read bodies, so {@link ApiAccessInterceptor} has checked the login before one takes {@link RequestBodyLimiter}.
  */
 public final class JsonRequestFilter extends OncePerRequestFilter {
-    static final int BODY_BYTES_MAX = 20 << 20;
+    static final int MAX_BODY_BYTES = 20 << 20;
 
     /** About 300,000 bindings. Uploaded files have the same limit. */
-    static final int DEFINITIONS_BYTES_MAX = 40 << 20;
+    static final int MAX_DEFINITIONS_BYTES = 40 << 20;
 
     private static final String MULTIPART = MediaType.MULTIPART_FORM_DATA_VALUE;
 
-    private final RequestBodyLimiter memory;
+    private final RequestBodyLimiter bodyLimiter;
 
-    public JsonRequestFilter(RequestBodyLimiter memory) {
-        this.memory = memory;
+    public JsonRequestFilter(RequestBodyLimiter bodyLimiter) {
+        this.bodyLimiter = bodyLimiter;
     }
 
     private static boolean isUpload(HttpServletRequest request) {
@@ -52,8 +52,8 @@ public final class JsonRequestFilter extends OncePerRequestFilter {
         return RequestPaths.of(request).startsWith("/api/definitions");
     }
 
-    private static int bytesMax(HttpServletRequest request) {
-        return isForDefinitions(request) ? DEFINITIONS_BYTES_MAX : BODY_BYTES_MAX;
+    private static int maxBytes(HttpServletRequest request) {
+        return isForDefinitions(request) ? MAX_DEFINITIONS_BYTES : MAX_BODY_BYTES;
     }
 
     @Override
@@ -63,49 +63,54 @@ public final class JsonRequestFilter extends OncePerRequestFilter {
         if (!isUpload) {
             // Once the stream is taken, Tomcat no longer reads the body as a form when somebody asks for a parameter.
             request.getInputStream();
-            if (request.getContentLengthLong() > bytesMax(request)) {
+            if (request.getContentLengthLong() > maxBytes(request)) {
                 response.sendError(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE);
                 return;
             }
         }
-        try (RequestBodyLimiter.Reservation share = memory.share()) {
-            long announced = request.getContentLengthLong();
-            int bytesMax = announced < 0 ? (int) Math.min(bytesMax(request), memory.bodyBytesMax()) : bytesMax(request);
-            Runnable reserve = () -> share.take(announced < 0 ? bytesMax : Math.min(announced, bytesMax));
+        try (RequestBodyLimiter.Reservation reservation = bodyLimiter.newReservation()) {
+            long contentLength = request.getContentLengthLong();
+            int maxBytes = contentLength < 0
+                    ? (int) Math.min(maxBytes(request), bodyLimiter.maxBodyBytes())
+                    : maxBytes(request);
+            Runnable reserveMemory =
+                    () -> reservation.reserve(contentLength < 0 ? maxBytes : Math.min(contentLength, maxBytes));
             chain.doFilter(
-                    isUpload ? new UploadRequest(request, reserve) : new JsonRequest(request, bytesMax, reserve),
+                    isUpload
+                            ? new UploadRequest(request, reserveMemory)
+                            : new JsonRequest(request, maxBytes, reserveMemory),
                     response);
         }
     }
 
     private static final class UploadRequest extends HttpServletRequestWrapper {
-        private final Runnable reserve;
+        private final Runnable reserveMemory;
 
-        UploadRequest(HttpServletRequest request, Runnable reserve) {
+        UploadRequest(HttpServletRequest request, Runnable reserveMemory) {
             super(request);
-            this.reserve = reserve;
+            this.reserveMemory = reserveMemory;
         }
 
         @Override
         public Collection<Part> getParts() throws IOException, ServletException {
-            reserve.run();
+            reserveMemory.run();
             return super.getParts();
         }
     }
 
     private static final class JsonRequest extends HttpServletRequestWrapper {
-        private final int bytesMax;
-        private final Runnable reserve;
+        private final int maxBytes;
+        private final Runnable reserveMemory;
 
-        JsonRequest(HttpServletRequest request, int bytesMax, Runnable reserve) {
+        JsonRequest(HttpServletRequest request, int maxBytes, Runnable reserveMemory) {
             super(request);
-            this.bytesMax = bytesMax;
-            this.reserve = reserve;
+            this.maxBytes = maxBytes;
+            this.reserveMemory = reserveMemory;
         }
 
         @Override
         public ServletInputStream getInputStream() throws IOException {
-            return new BoundedInputStream(super.getInputStream(), bytesMax, reserve);
+            return new BoundedInputStream(super.getInputStream(), maxBytes, reserveMemory);
         }
 
         @Override
@@ -129,37 +134,37 @@ public final class JsonRequestFilter extends OncePerRequestFilter {
     /** Reserves memory when the body turns out to be large. Its length need not have been announced. */
     private static final class BoundedInputStream extends ServletInputStream {
         private final ServletInputStream body;
-        private final int bytesMax;
-        private final Runnable reserve;
-        private long bytes;
+        private final int maxBytes;
+        private final Runnable reserveMemory;
+        private long totalBytes;
 
-        BoundedInputStream(ServletInputStream body, int bytesMax, Runnable reserve) {
-            this.reserve = reserve;
-            this.bytesMax = bytesMax;
+        BoundedInputStream(ServletInputStream body, int maxBytes, Runnable reserveMemory) {
+            this.reserveMemory = reserveMemory;
+            this.maxBytes = maxBytes;
             this.body = body;
         }
 
         @Override
         public int read() throws IOException {
             int next = body.read();
-            count(next < 0 ? 0 : 1);
+            onBytesRead(next < 0 ? 0 : 1);
             return next;
         }
 
         @Override
-        public int read(byte[] into, int offset, int length) throws IOException {
-            int read = body.read(into, offset, length);
-            count(Math.max(0, read));
-            return read;
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            int bytesRead = body.read(buffer, offset, length);
+            onBytesRead(Math.max(0, bytesRead));
+            return bytesRead;
         }
 
-        private void count(int read) throws IOException {
-            bytes += read;
-            if (bytes > bytesMax) {
-                throw new IOException("the request body exceeds the limit of " + bytesMax + " bytes");
+        private void onBytesRead(int bytesRead) throws IOException {
+            totalBytes += bytesRead;
+            if (totalBytes > maxBytes) {
+                throw new IOException("the request body exceeds the limit of " + maxBytes + " bytes");
             }
-            if (bytes > RequestBodyLimiter.SMALL_BYTES) {
-                reserve.run();
+            if (totalBytes > RequestBodyLimiter.SMALL_BODY_BYTES) {
+                reserveMemory.run();
             }
         }
 

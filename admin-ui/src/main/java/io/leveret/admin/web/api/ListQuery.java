@@ -36,19 +36,19 @@ public record ListQuery(
         boolean isReverse,
         List<String> columns) {
 
-    static final int PAGE_SIZE = 100;
-    static final int PAGE_SIZE_MAX = 500;
+    static final int DEFAULT_PAGE_SIZE = 100;
+    static final int MAX_PAGE_SIZE = 500;
 
     /** Reads the parameters of a request. */
     public static ListQuery of(HttpServletRequest request) {
         String page = request.getParameter("page");
         String size = request.getParameter("page_size");
         int pageNumber = 0;
-        int pageSize = PAGE_SIZE;
+        int pageSize = DEFAULT_PAGE_SIZE;
         if (page != null) {
-            pageNumber = number(page);
-            pageSize = size == null ? PAGE_SIZE : number(size);
-            if (pageNumber < 1 || pageSize < 1 || pageSize > PAGE_SIZE_MAX) {
+            pageNumber = parseInt(page);
+            pageSize = size == null ? DEFAULT_PAGE_SIZE : parseInt(size);
+            if (pageNumber < 1 || pageSize < 1 || pageSize > MAX_PAGE_SIZE) {
                 throw new ApiException(
                         400,
                         "invalid_pagination_parameters",
@@ -62,26 +62,26 @@ public record ListQuery(
                 Objects.requireNonNullElse(request.getParameter("name"), ""),
                 "true".equals(request.getParameter("use_regex")),
                 request.getParameter("sort"),
-                reverse(request.getParameter("sort_reverse")),
+                parseSortReverse(request.getParameter("sort_reverse")),
                 columnsOf(request));
     }
 
     /** Reads the parameters for a list that has no pages. */
-    public static ListQuery whole(HttpServletRequest request) {
+    public static ListQuery unpaged(HttpServletRequest request) {
         return new ListQuery(
                 0,
-                PAGE_SIZE,
+                DEFAULT_PAGE_SIZE,
                 "",
                 false,
                 request.getParameter("sort"),
-                reverse(request.getParameter("sort_reverse")),
+                parseSortReverse(request.getParameter("sort_reverse")),
                 columnsOf(request));
     }
 
     /** Selects the requested columns of one object. */
-    public static Object columns(HttpServletRequest request, Object view) {
+    public static Object selectColumns(HttpServletRequest request, Object view) {
         List<String> columns = columnsOf(request);
-        return columns.isEmpty() ? view : picked(Json.tree(view), columns);
+        return columns.isEmpty() ? view : project(Json.toTree(view), columns);
     }
 
     /**
@@ -93,16 +93,16 @@ public record ListQuery(
         }
         List<T> rows = views;
         if (page > 0 && !name.isEmpty()) {
-            rows = named(views);
+            rows = filterByName(views);
         }
         if (sort != null) {
-            rows = sorted(rows, steps("sort", sort));
+            rows = sorted(rows, splitPath("sort", sort));
         }
         if (isReverse) {
             rows = new ArrayList<>(rows);
             Collections.reverse(rows);
         }
-        return page == 0 ? array(rows) : paged(rows, views.size(), items -> items);
+        return page == 0 ? toArray(rows) : toPage(rows, views.size(), items -> items);
     }
 
     /** Whether the request is for one page, and the names alone decide what is on it. */
@@ -111,15 +111,15 @@ public record ListQuery(
     }
 
     /** The page of such a request. Only the views of its rows are read. */
-    public <T extends Named> Object pageByNames(List<T> all, Function<List<T>, List<?>> views) {
-        List<T> rows = new ArrayList<>(name.isEmpty() ? all : named(all));
+    public <T extends Named> Object pageByNames(List<T> all, Function<List<T>, List<?>> viewLoader) {
+        List<T> rows = new ArrayList<>(name.isEmpty() ? all : filterByName(all));
         if (sort != null) {
             rows.sort(Comparator.comparing(Named::name));
         }
         if (isReverse) {
             Collections.reverse(rows);
         }
-        return paged(rows, all.size(), views);
+        return toPage(rows, all.size(), viewLoader);
     }
 
     /** A row and its sort key. */
@@ -127,7 +127,7 @@ public record ListQuery(
 
     private static <T> List<T> sorted(List<T> rows, List<String> path) {
         return rows.stream()
-                .map(row -> new KeyedRow<>(at(Json.tree(row), path), row))
+                .map(row -> new KeyedRow<>(valueAt(Json.toTree(row), path), row))
                 .sorted((left, right) -> ORDER.compare(left.key(), right.key()))
                 .map(KeyedRow::row)
                 .toList();
@@ -136,10 +136,10 @@ public record ListQuery(
     private static String nameOf(Object view) {
         return view instanceof Named named
                 ? named.name()
-                : Json.tree(view).path("name").asString("");
+                : Json.toTree(view).path("name").asString("");
     }
 
-    private <T> Object paged(List<T> rows, int total, Function<List<T>, List<?>> views) {
+    private <T> Object toPage(List<T> rows, int total, Function<List<T>, List<?>> viewLoader) {
         int pages = Math.max(1, (rows.size() + pageSize - 1) / pageSize);
         if (page > pages) {
             throw new ApiException(
@@ -148,120 +148,121 @@ public record ListQuery(
                     "Page out of range, page: " + page + " page size: " + pageSize + ", len: " + rows.size());
         }
         int from = (page - 1) * pageSize;
-        List<?> items = views.apply(rows.subList(from, Math.min(rows.size(), from + pageSize)));
-        Map<String, Object> answer = new LinkedHashMap<>();
-        answer.put("filtered_count", rows.size());
-        answer.put("item_count", items.size());
-        answer.put("items", array(items));
-        answer.put("page", page);
-        answer.put("page_count", pages);
-        answer.put("page_size", pageSize);
-        answer.put("total_count", total);
-        return answer;
+        List<?> items = viewLoader.apply(rows.subList(from, Math.min(rows.size(), from + pageSize)));
+        Map<String, Object> response = new LinkedHashMap<>();
+        response.put("filtered_count", rows.size());
+        response.put("item_count", items.size());
+        response.put("items", toArray(items));
+        response.put("page", page);
+        response.put("page_count", pages);
+        response.put("page_size", pageSize);
+        response.put("total_count", total);
+        return response;
     }
 
-    private <T> ArrayNode array(List<T> rows) {
+    private <T> ArrayNode toArray(List<T> rows) {
         ArrayNode array = JsonNodeFactory.instance.arrayNode(rows.size());
         for (T row : rows) {
-            JsonNode tree = Json.tree(row);
-            array.add(columns.isEmpty() ? tree : picked(tree, columns));
+            JsonNode tree = Json.toTree(row);
+            array.add(columns.isEmpty() ? tree : project(tree, columns));
         }
         return array;
     }
 
     /** The rows whose name passes the filter. */
-    private <T> List<T> named(List<T> views) {
-        String wanted = name.toLowerCase(Locale.ROOT);
+    private <T> List<T> filterByName(List<T> views) {
+        String lowerCaseName = name.toLowerCase(Locale.ROOT);
         try {
             Predicate<String> filter = isRegex
                     ? new NameFilter("(?i)" + name)
-                    : candidate -> candidate.toLowerCase(Locale.ROOT).contains(wanted);
+                    : candidate -> candidate.toLowerCase(Locale.ROOT).contains(lowerCaseName);
             return views.stream().filter(view -> filter.test(nameOf(view))).toList();
-        } catch (IllegalArgumentException bad) {
+        } catch (IllegalArgumentException e) {
             throw ApiException.badRequest("Pagination parameters are invalid");
         }
     }
 
-    private static JsonNode picked(JsonNode row, List<String> columns) {
+    private static JsonNode project(JsonNode row, List<String> columns) {
         ObjectNode result = JsonNodeFactory.instance.objectNode();
         for (String column : columns) {
-            pick(row, result, steps("columns", column));
+            copyField(row, result, splitPath("columns", column));
         }
         return result;
     }
 
     /** The names in {@code message_stats.publish}. */
-    private static List<String> steps(String parameter, String field) {
-        List<String> steps = List.of(field.split("\\."));
-        if (steps.isEmpty()) {
+    private static List<String> splitPath(String parameter, String field) {
+        List<String> segments = List.of(field.split("\\."));
+        if (segments.isEmpty()) {
             throw ApiException.badRequest(
                     parameter + " has '" + field + "', which names no field. Write it like message_stats.publish");
         }
-        return steps;
+        return segments;
     }
 
-    private static void pick(JsonNode from, ObjectNode into, List<String> path) {
-        JsonNode value = from.get(path.get(0));
+    private static void copyField(JsonNode source, ObjectNode target, List<String> path) {
+        JsonNode value = source.get(path.get(0));
         if (value == null) {
             return;
         }
         if (path.size() == 1) {
-            into.set(path.get(0), value);
+            target.set(path.get(0), value);
         } else if (value.isArray() && value.values().stream().allMatch(JsonNode::isObject)) {
-            ArrayNode rows = into.withArrayProperty(path.get(0));
+            ArrayNode rows = target.withArrayProperty(path.get(0));
             for (int i = 0; i < value.size(); i++) {
-                pick(
+                copyField(
                         value.get(i),
                         rows.get(i) instanceof ObjectNode row ? row : rows.addObject(),
                         path.subList(1, path.size()));
             }
         } else if (value.isObject()) {
-            ObjectNode inner =
-                    into.get(path.get(0)) instanceof ObjectNode there ? there : JsonNodeFactory.instance.objectNode();
-            pick(value, inner, path.subList(1, path.size()));
+            ObjectNode inner = target.get(path.get(0)) instanceof ObjectNode existing
+                    ? existing
+                    : JsonNodeFactory.instance.objectNode();
+            copyField(value, inner, path.subList(1, path.size()));
             if (!inner.isEmpty()) {
-                into.set(path.get(0), inner);
+                target.set(path.get(0), inner);
             }
         }
     }
 
-    private static JsonNode at(JsonNode row, List<String> path) {
+    private static JsonNode valueAt(JsonNode row, List<String> path) {
         JsonNode node = row;
-        for (String step : path) {
-            node = node.path(step);
+        for (String segment : path) {
+            node = node.path(segment);
         }
         return node;
     }
 
     /** Sorts numbers first, then Booleans and null, then texts. A missing value counts as 0. */
     private static final Comparator<JsonNode> ORDER = (left, right) -> {
-        int byKind = Integer.compare(kind(left), kind(right));
-        if (byKind != 0) {
-            return byKind;
+        int byType = Integer.compare(typeRank(left), typeRank(right));
+        if (byType != 0) {
+            return byType;
         }
-        return switch (kind(left)) {
+        return switch (typeRank(left)) {
             case 0 -> Double.compare(left.asDouble(0), right.asDouble(0));
             case 2 -> left.asString("").compareTo(right.asString(""));
             default -> left.toString().compareTo(right.toString());
         };
     };
 
-    private static int kind(JsonNode node) {
+    private static int typeRank(JsonNode node) {
         if (node.isNumber() || node.isMissingNode()) {
             return 0;
         }
         return node.isString() ? 2 : 1;
     }
 
-    private static int number(String text) {
+    private static int parseInt(String text) {
         try {
             return Integer.parseInt(text);
-        } catch (NumberFormatException notOne) {
+        } catch (NumberFormatException e) {
             throw ApiException.badRequest("Pagination parameters are invalid");
         }
     }
 
-    private static boolean reverse(@Nullable String text) {
+    private static boolean parseSortReverse(@Nullable String text) {
         if (text == null || text.equals("false")) {
             return false;
         }

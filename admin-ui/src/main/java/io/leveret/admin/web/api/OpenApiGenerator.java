@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class OpenApiGenerator {
     private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
     private static final String PAGE = "PAGE";
-    private static final Map<String, List<String>> GROUPS = Map.of(
+    private static final Map<String, List<String>> PARAMETER_GROUPS = Map.of(
             "LIST",
             List.of("sort", "sort_reverse", "columns"),
             PAGE,
@@ -23,7 +23,7 @@ final class OpenApiGenerator {
             List.of("disable_stats", "enable_queue_totals"),
             "SAMPLES",
             Stream.of(Window.Figures.values())
-                    .flatMap(each -> Stream.of(each.age(), each.interval()))
+                    .flatMap(figures -> Stream.of(figures.age(), figures.interval()))
                     .toList());
 
     private final SchemaGenerator schemas = new SchemaGenerator();
@@ -34,9 +34,9 @@ final class OpenApiGenerator {
     static Map<String, Object> of(List<Operation> operations, String prefix) {
         OpenApiGenerator api = new OpenApiGenerator();
         Map<String, Map<String, Object>> paths = new LinkedHashMap<>();
-        for (Operation each : operations) {
-            paths.computeIfAbsent(each.path(), first -> new LinkedHashMap<>())
-                    .put(each.method().toLowerCase(Locale.ROOT), api.operation(each));
+        for (Operation operation : operations) {
+            paths.computeIfAbsent(operation.path(), key -> new LinkedHashMap<>())
+                    .put(operation.method().toLowerCase(Locale.ROOT), api.operation(operation));
         }
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("openapi", "3.0.3");
@@ -62,21 +62,21 @@ final class OpenApiGenerator {
                                 "bearer",
                                 Map.of("type", "http", "scheme", "bearer")),
                         "schemas",
-                        api.schemas.named()));
+                        api.schemas.namedSchemas()));
         return document;
     }
 
     private Map<String, Object> operation(Operation operation) {
-        Map<String, Object> described = new LinkedHashMap<>();
-        described.put("operationId", id(operation));
-        described.put("tags", List.of(operation.topic()));
-        described.put("summary", operation.summary());
-        described.put("parameters", parameters(operation));
+        Map<String, Object> description = new LinkedHashMap<>();
+        description.put("operationId", id(operation));
+        description.put("tags", List.of(operation.topic()));
+        description.put("summary", operation.summary());
+        description.put("parameters", parameters(operation));
         if (!operation.request().isEmpty()) {
-            described.put("requestBody", Map.of("content", json(schemas.of(operation.request()))));
+            description.put("requestBody", Map.of("content", jsonContent(schemas.of(operation.request()))));
         }
-        described.put("responses", responses(operation));
-        return described;
+        description.put("responses", responses(operation));
+        return description;
     }
 
     /** Such as {@code get_queues_by_vhost}. */
@@ -88,18 +88,18 @@ final class OpenApiGenerator {
 
     private static List<Map<String, Object>> parameters(Operation operation) {
         Stream<Map<String, Object>> inPath =
-                VARIABLE.matcher(operation.path()).results().map(found -> parameter(found.group(1), "path"));
+                VARIABLE.matcher(operation.path()).results().map(match -> parameter(match.group(1), "path"));
         Stream<Map<String, Object>> inQuery = operation.query().stream()
-                .flatMap(word -> GROUPS.getOrDefault(word, List.of(word)).stream())
+                .flatMap(token -> PARAMETER_GROUPS.getOrDefault(token, List.of(token)).stream())
                 .map(name -> parameter(name, "query"));
         return Stream.concat(inPath, inQuery).toList();
     }
 
-    private static Map<String, Object> parameter(String name, String place) {
+    private static Map<String, Object> parameter(String name, String location) {
         Map<String, Object> schema = name.equals("check")
                 ? Map.of("type", "string", "enum", List.of(Api.HEALTH_CHECKS.split("\\|")))
                 : Map.of("type", "string");
-        return Map.of("name", name, "in", place, "required", place.equals("path"), "schema", schema);
+        return Map.of("name", name, "in", location, "required", location.equals("path"), "schema", schema);
     }
 
     private Map<String, Object> responses(Operation operation) {
@@ -112,26 +112,27 @@ final class OpenApiGenerator {
                             "description",
                             "The result",
                             "content",
-                            json(operation.query().contains(PAGE) ? orPage(schema) : schema)));
+                            jsonContent(operation.query().contains(PAGE) ? listOrPageSchema(schema) : schema)));
         }
         if (!operation.method().equals("GET")) {
             responses.put("2XX", Map.of("description", "Done; 201 if the object is new"));
         }
         // The reason is a text or a list.
         responses.put(
-                "default", Map.of("description", "An error, with its reason", "content", json(schemas.of("{error}"))));
+                "default",
+                Map.of("description", "An error, with its reason", "content", jsonContent(schemas.of("{error}"))));
         return responses;
     }
 
     /** With the parameter {@code page}, a list is wrapped. */
-    private static Map<String, Object> orPage(Map<String, Object> list) {
+    private static Map<String, Object> listOrPageSchema(Map<String, Object> list) {
         Map<String, Object> fields = new TreeMap<>(Map.of("items", list));
         Stream.of("page", "page_size", "page_count", "item_count", "filtered_count", "total_count")
                 .forEach(name -> fields.put(name, Map.of("type", "integer")));
         return Map.of("oneOf", List.of(list, Map.of("type", "object", "properties", fields)));
     }
 
-    private static Map<String, Object> json(Map<String, Object> schema) {
+    private static Map<String, Object> jsonContent(Map<String, Object> schema) {
         return Map.of("application/json", Map.of("schema", schema));
     }
 }

@@ -16,8 +16,8 @@ import org.springframework.core.io.ClassPathResource;
 public record Operation(
         String topic, String method, String path, String summary, String request, String response, List<String> query) {
 
-    static List<Operation> all() throws IOException {
-        List<Operation> all = new ArrayList<>();
+    static List<Operation> loadAll() throws IOException {
+        List<Operation> operations = new ArrayList<>();
         String topic = "";
         for (String line : new ClassPathResource("api.txt")
                 .getContentAsString(StandardCharsets.UTF_8)
@@ -26,10 +26,10 @@ public record Operation(
             if (line.startsWith("## ")) {
                 topic = line.substring(3);
             } else if (!line.isBlank() && !line.startsWith("#")) {
-                all.add(of(topic, line));
+                operations.add(of(topic, line));
             }
         }
-        return all;
+        return operations;
     }
 
     private static Operation of(String topic, String line) {

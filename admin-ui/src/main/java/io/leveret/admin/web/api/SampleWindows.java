@@ -9,20 +9,21 @@ import java.util.stream.Stream;
 public final class SampleWindows {
     private SampleWindows() {}
 
-    public static boolean areAskedBy(HttpServletRequest request) {
-        return Stream.of(Window.Figures.values()).anyMatch(figures -> request.getParameter(figures.age()) != null);
+    public static boolean isRequested(HttpServletRequest request) {
+        return Stream.of(Window.Figures.values())
+                .anyMatch(metricGroup -> request.getParameter(metricGroup.age()) != null);
     }
 
     /** The path with those parameters of the request. The node checks them. */
     public static ControlPath of(HttpServletRequest request, ControlPath path) {
-        ControlPath asked = path;
-        for (Window.Figures figures : Window.Figures.values()) {
-            String age = request.getParameter(figures.age());
-            String interval = request.getParameter(figures.interval());
+        ControlPath result = path;
+        for (Window.Figures metricGroup : Window.Figures.values()) {
+            String age = request.getParameter(metricGroup.age());
+            String interval = request.getParameter(metricGroup.interval());
             if (age != null && interval != null) {
-                asked = asked.with(figures.age(), age).with(figures.interval(), interval);
+                result = result.with(metricGroup.age(), age).with(metricGroup.interval(), interval);
             }
         }
-        return asked;
+        return result;
     }
 }

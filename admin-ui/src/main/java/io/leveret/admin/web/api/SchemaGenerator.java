@@ -19,7 +19,7 @@ import org.springframework.util.StringUtils;
 
 /** The schemas of an OpenAPI description. They follow from the records that the API reads and writes. One thread. */
 final class SchemaGenerator {
-    private static final Map<Class<?>, Map<String, Object>> PLAIN = Map.of(
+    private static final Map<Class<?>, Map<String, Object>> SIMPLE_TYPES = Map.of(
             String.class, Map.of("type", "string"),
             Boolean.class, Map.of("type", "boolean"),
             Integer.class, Map.of("type", "integer"),
@@ -30,11 +30,11 @@ final class SchemaGenerator {
     /** The API shows the members of these beside the other figures of a node. */
     private static final Set<String> FLATTENED = Set.of("counters", "io_times");
 
-    private final Map<String, Object> named = new TreeMap<>();
+    private final Map<String, Object> namedSchemas = new TreeMap<>();
 
     /** The records to which the schemas so far refer. */
-    Map<String, Object> named() {
-        return named;
+    Map<String, Object> namedSchemas() {
+        return namedSchemas;
     }
 
     /** @param notation as in {@code api.txt} */
@@ -48,44 +48,45 @@ final class SchemaGenerator {
                     .forEach(field -> fields.put(field, of(String.class)));
             return Map.of("type", "object", "properties", fields, "additionalProperties", true);
         }
-        String view = OverviewView.class.getPackageName() + "." + notation;
-        String other = ApiError.class.getPackageName() + "." + notation;
+        String viewClassName = OverviewView.class.getPackageName() + "." + notation;
+        String fallbackClassName = ApiError.class.getPackageName() + "." + notation;
         ClassLoader loader = ApiError.class.getClassLoader();
-        return of(ClassUtils.resolveClassName(ClassUtils.isPresent(view, loader) ? view : other, loader));
+        return of(ClassUtils.resolveClassName(
+                ClassUtils.isPresent(viewClassName, loader) ? viewClassName : fallbackClassName, loader));
     }
 
     private Map<String, Object> of(Type type) {
         if (type instanceof ParameterizedType generic) {
-            Type[] parts = generic.getActualTypeArguments();
+            Type[] typeArguments = generic.getActualTypeArguments();
             return generic.getRawType() == Map.class
-                    ? Map.of("type", "object", "additionalProperties", of(parts[1]))
-                    : Map.of("type", "array", "items", of(parts[0]));
+                    ? Map.of("type", "object", "additionalProperties", of(typeArguments[1]))
+                    : Map.of("type", "array", "items", of(typeArguments[0]));
         }
-        Class<?> plain = ClassUtils.resolvePrimitiveIfNecessary((Class<?>) type);
-        Map<String, Object> known = PLAIN.get(plain.isEnum() ? String.class : plain);
-        if (known != null) {
-            return known;
+        Class<?> rawType = ClassUtils.resolvePrimitiveIfNecessary((Class<?>) type);
+        Map<String, Object> simpleSchema = SIMPLE_TYPES.get(rawType.isEnum() ? String.class : rawType);
+        if (simpleSchema != null) {
+            return simpleSchema;
         }
-        if (Stream.of(plain.getDeclaredMethods()).anyMatch(each -> each.isAnnotationPresent(JsonValue.class))) {
+        if (Stream.of(rawType.getDeclaredMethods()).anyMatch(each -> each.isAnnotationPresent(JsonValue.class))) {
             return of("{}"); // counters and rates, whose fields vary
         }
-        String name = ClassUtils.getShortName(plain).replaceAll("View|\\.", "");
-        if (!named.containsKey(name)) {
-            named.put(name, Map.of("type", "object", "properties", fields(plain)));
+        String name = ClassUtils.getShortName(rawType).replaceAll("View|\\.", "");
+        if (!namedSchemas.containsKey(name)) {
+            namedSchemas.put(name, Map.of("type", "object", "properties", fields(rawType)));
         }
         return Map.of("$ref", "#/components/schemas/" + name);
     }
 
     private Map<String, Object> fields(Class<?> record) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        for (RecordComponent part : record.getRecordComponents()) {
-            JsonProperty renamed = part.getAccessor().getAnnotation(JsonProperty.class);
-            String name = renamed == null ? part.getName() : renamed.value();
-            if (part.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
-                fields.putAll(fields(part.getType()));
+        for (RecordComponent component : record.getRecordComponents()) {
+            JsonProperty jsonProperty = component.getAccessor().getAnnotation(JsonProperty.class);
+            String name = jsonProperty == null ? component.getName() : jsonProperty.value();
+            if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
+                fields.putAll(fields(component.getType()));
             } else if (!FLATTENED.contains(name)) {
-                Map<String, Object> schema = new TreeMap<>(of(part.getGenericType()));
-                if (schema.containsKey("type") && part.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
+                Map<String, Object> schema = new TreeMap<>(of(component.getGenericType()));
+                if (schema.containsKey("type") && component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
                     schema.put("nullable", true);
                 }
                 fields.put(name, schema);

@@ -24,10 +24,10 @@ class UnmatchedRequestHandler {
     private static final List<String> METHODS = List.of("HEAD", "GET", "POST", "PUT", "DELETE", "OPTIONS");
 
     @ExceptionHandler
-    ResponseEntity<Object> unknownPath(NoResourceFoundException unknown, HttpServletRequest request)
+    ResponseEntity<Object> handleUnknownPath(NoResourceFoundException e, HttpServletRequest request)
             throws NoResourceFoundException {
         if (!isApi(request)) {
-            throw unknown;
+            throw e;
         }
         return ResponseEntity.status(404)
                 .contentType(MediaType.APPLICATION_JSON)
@@ -35,17 +35,17 @@ class UnmatchedRequestHandler {
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> wrongMethod(HttpRequestMethodNotSupportedException wrong, HttpServletRequest request)
+    ResponseEntity<Object> handleUnsupportedMethod(HttpRequestMethodNotSupportedException e, HttpServletRequest request)
             throws HttpRequestMethodNotSupportedException {
         if (!isApi(request)) {
-            throw wrong;
+            throw e;
         }
-        String[] supported = wrong.getSupportedMethods();
-        List<String> known = supported == null ? List.of() : List.of(supported);
+        String[] supported = e.getSupportedMethods();
+        List<String> supportedMethods = supported == null ? List.of() : List.of(supported);
         List<String> allowed = METHODS.stream()
                 .filter(method -> method.equals("OPTIONS")
-                        || known.contains(method)
-                        || (method.equals("HEAD") && known.contains("GET")))
+                        || supportedMethods.contains(method)
+                        || (method.equals("HEAD") && supportedMethods.contains("GET")))
                 .toList();
         return ResponseEntity.status(405)
                 .header(HttpHeaders.ALLOW, String.join(", ", allowed))
@@ -53,10 +53,10 @@ class UnmatchedRequestHandler {
     }
 
     @ExceptionHandler
-    ResponseEntity<Object> notAcceptable(HttpMediaTypeNotAcceptableException other, HttpServletRequest request)
+    ResponseEntity<Object> handleNotAcceptable(HttpMediaTypeNotAcceptableException e, HttpServletRequest request)
             throws HttpMediaTypeNotAcceptableException {
         if (!isApi(request)) {
-            throw other;
+            throw e;
         }
         return ResponseEntity.status(406).build();
     }

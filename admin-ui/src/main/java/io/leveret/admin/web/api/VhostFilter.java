@@ -9,7 +9,9 @@ public final class VhostFilter {
     private VhostFilter() {}
 
     /** The elements whose vhost the user may see. */
-    public static <T> List<T> in(List<T> all, Function<T, String> vhost, Predicate<String> maySee) {
-        return all.stream().filter(one -> maySee.test(vhost.apply(one))).toList();
+    public static <T> List<T> filter(List<T> elements, Function<T, String> vhostOf, Predicate<String> maySee) {
+        return elements.stream()
+                .filter(element -> maySee.test(vhostOf.apply(element)))
+                .toList();
     }
 }

@@ -40,39 +40,39 @@ public record Chart(
     private static final double TOP = 8;
     private static final double BOTTOM = 140;
     private static final int GRID_LINES = 4;
-    private static final double[] STEPS = {1, 1.5, 2, 3, 4, 5, 6, 8, 10};
-    private static final DateTimeFormatter SECOND =
+    private static final double[] AXIS_STEPS = {1, 1.5, 2, 3, 4, 5, 6, 8, 10};
+    private static final DateTimeFormatter SECONDS_FORMAT =
             DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
-    private static final DateTimeFormatter TIME =
+    private static final DateTimeFormatter MINUTES_FORMAT =
             DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
-    private static final DateTimeFormatter DAY =
+    private static final DateTimeFormatter DATE_FORMAT =
             DateTimeFormatter.ofPattern("MM-dd HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final long DAY_SECONDS = 86_400;
 
     /** In a shorter chart, labels without seconds could be equal. */
-    private static final long MINUTES_FROM_SECONDS = 120;
+    private static final long SHORT_CHART_SECONDS = 120;
 
     /** Two samples have a gap between them when they are this many times as far apart as usual. */
-    private static final int GAP = 4;
+    private static final int GAP_FACTOR = 4;
 
     /** Draws the chart. It has no lines when there are fewer than two instants. */
     public static Chart of(String id, String title, List<Instant> instants, List<Series> series) {
         double max = 0;
-        for (Series one : series) {
-            for (double value : one.values()) {
+        for (Series current : series) {
+            for (double value : current.values()) {
                 max = value > max ? value : max;
             }
         }
-        double top = roundedUp(max);
+        double top = roundUp(max);
         List<Line> lines = new ArrayList<>();
         for (int i = 0; i < series.size() && instants.size() > 1; i++) {
             lines.add(line(series.get(i), "c" + (i + 1), instants, top));
         }
         List<String> grid = new ArrayList<>();
         for (int i = 0; i <= GRID_LINES; i++) {
-            grid.add(number(BOTTOM - (BOTTOM - TOP) * i / GRID_LINES));
+            grid.add(formatCoordinate(BOTTOM - (BOTTOM - TOP) * i / GRID_LINES));
         }
-        return new Chart(id, title, lines, grid, shortNumber(top / 2), shortNumber(top), times(instants));
+        return new Chart(id, title, lines, grid, formatAxisLabel(top / 2), formatAxisLabel(top), times(instants));
     }
 
     public boolean isEmpty() {
@@ -92,34 +92,34 @@ public record Chart(
     private static Line line(Series series, String css, List<Instant> instants, double top) {
         long start = instants.get(0).toEpochMilli();
         long end = instants.get(instants.size() - 1).toEpochMilli();
-        long usual = Math.max(1, (end - start) / (instants.size() - 1));
+        long averageInterval = Math.max(1, (end - start) / (instants.size() - 1));
         List<String> segments = new ArrayList<>();
         StringBuilder points = new StringBuilder();
-        long before = start;
+        long previousMillis = start;
         for (int i = 0; i < instants.size(); i++) {
-            long at = instants.get(i).toEpochMilli();
+            long millis = instants.get(i).toEpochMilli();
             boolean isUnknown = series.values().get(i).isNaN();
-            if ((isUnknown || at - before > usual * GAP) && points.length() > 0) {
+            if ((isUnknown || millis - previousMillis > averageInterval * GAP_FACTOR) && points.length() > 0) {
                 segments.add(points.toString());
                 points.setLength(0);
             }
             if (isUnknown) {
                 continue;
             }
-            double x = LEFT + (RIGHT - LEFT) * (at - start) / Math.max(1, end - start);
+            double x = LEFT + (RIGHT - LEFT) * (millis - start) / Math.max(1, end - start);
             double y = BOTTOM - (BOTTOM - TOP) * series.values().get(i) / top;
             points.append(points.length() == 0 ? "" : " ")
-                    .append(number(x))
+                    .append(formatCoordinate(x))
                     .append(',')
-                    .append(number(y));
-            before = at;
+                    .append(formatCoordinate(y));
+            previousMillis = millis;
         }
         segments.add(points.toString());
         double last = series.values().get(series.values().size() - 1);
-        return new Line(series.name(), css, segments, written(last, series.unit()));
+        return new Line(series.name(), css, segments, formatValue(last, series.unit()));
     }
 
-    private static String written(double value, String unit) {
+    private static String formatValue(double value, String unit) {
         if (Double.isNaN(value)) {
             return Formats.UNKNOWN;
         } else if (unit.startsWith(BYTES)) {
@@ -135,18 +135,20 @@ public record Chart(
         Instant first = instants.get(0);
         Instant last = instants.get(instants.size() - 1);
         long seconds = last.getEpochSecond() - first.getEpochSecond();
-        DateTimeFormatter format = seconds > DAY_SECONDS / 2 ? DAY : seconds < MINUTES_FROM_SECONDS ? SECOND : TIME;
+        DateTimeFormatter format = seconds > DAY_SECONDS / 2
+                ? DATE_FORMAT
+                : seconds < SHORT_CHART_SECONDS ? SECONDS_FORMAT : MINUTES_FORMAT;
         return new Times(
                 format.format(first), format.format(first.plusSeconds(seconds / 2)), format.format(last) + " UTC");
     }
 
     /** The next round number, for the top of the axis. */
-    static double roundedUp(double max) {
+    static double roundUp(double max) {
         if (max <= 1) {
             return 1;
         }
         double power = Math.pow(10, Math.floor(Math.log10(max)));
-        for (double step : STEPS) {
+        for (double step : AXIS_STEPS) {
             if (max <= step * power) {
                 return step * power;
             }
@@ -154,22 +156,22 @@ public record Chart(
         return 10 * power;
     }
 
-    private static String shortNumber(double value) {
+    private static String formatAxisLabel(double value) {
         if (value >= 1_000_000_000) {
-            return trimmed(value / 1_000_000_000) + " G";
+            return formatCompact(value / 1_000_000_000) + " G";
         } else if (value >= 1_000_000) {
-            return trimmed(value / 1_000_000) + " M";
+            return formatCompact(value / 1_000_000) + " M";
         }
-        return value >= 1000 ? trimmed(value / 1000) + " k" : trimmed(value);
+        return value >= 1000 ? formatCompact(value / 1000) + " k" : formatCompact(value);
     }
 
-    private static String trimmed(double value) {
+    private static String formatCompact(double value) {
         return value == Math.rint(value)
                 ? String.format(Locale.ROOT, "%.0f", value)
                 : String.format(Locale.ROOT, "%.2f", value).replaceAll("0+$", "");
     }
 
-    private static String number(double value) {
+    private static String formatCoordinate(double value) {
         return String.format(Locale.ROOT, "%.1f", value);
     }
 }

@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
  * @param problem why there are no charts; empty when there are
  */
 public record ObjectCharts(List<Chart> charts, String span, String problem) {
-    private static final String MINUTE = "1 minute";
-    private static final String MINUTES = "10 minutes";
-    private static final String HOUR = "1 hour";
+    private static final String ONE_MINUTE = "1 minute";
+    private static final String TEN_MINUTES = "10 minutes";
+    private static final String ONE_HOUR = "1 hour";
 
     /** The nodes get a reading every five seconds, so a shorter step would show nothing more. */
-    private static final Map<String, TimeAxis> STEPS = Map.of(
-            MINUTE, new TimeAxis(12, Duration.ofSeconds(5)),
-            MINUTES, new TimeAxis(60, Duration.ofSeconds(10)),
-            HOUR, new TimeAxis(60, Duration.ofMinutes(1)));
+    private static final Map<String, TimeAxis> AXES_BY_SPAN = Map.of(
+            ONE_MINUTE, new TimeAxis(12, Duration.ofSeconds(5)),
+            TEN_MINUTES, new TimeAxis(60, Duration.ofSeconds(10)),
+            ONE_HOUR, new TimeAxis(60, Duration.ofMinutes(1)));
 
-    private static final String RATE = "/s";
+    private static final String PER_SECOND = "/s";
 
     /** A line, with the name that its figure has in the HTTP API. */
     private record Metric(String label, String name) {}
@@ -43,13 +43,13 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
     private record TimeAxis(int count, Duration length) {}
 
     /** What a chart shows. */
-    private record ChartSpec(String title, String unit, List<Metric> figures) {
-        ChartSpec(String title, String unit, Metric... figures) {
-            this(title, unit, List.of(figures));
+    private record ChartSpec(String title, String unit, List<Metric> metrics) {
+        ChartSpec(String title, String unit, Metric... metrics) {
+            this(title, unit, List.of(metrics));
         }
     }
 
-    private static List<ChartSpec> plans(Kind kind) {
+    private static List<ChartSpec> specsFor(Kind kind) {
         Metric unacked = new Metric("Unacked", "messages_unacknowledged");
         Metric publish = new Metric("Publish", "publish");
         Metric deliver = new Metric("Deliver", "deliver_get");
@@ -63,43 +63,43 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
                                 new Metric("Ready", "messages_ready"),
                                 new Metric("Total", "messages"),
                                 unacked),
-                        new ChartSpec("Message rates", RATE, publish, deliver, ack));
+                        new ChartSpec("Message rates", PER_SECOND, publish, deliver, ack));
             case EXCHANGE ->
                 List.of(new ChartSpec(
-                        "Message rates", RATE, new Metric("In", "publish_in"), new Metric("Out", "publish_out")));
+                        "Message rates", PER_SECOND, new Metric("In", "publish_in"), new Metric("Out", "publish_out")));
             case CONNECTION ->
                 List.of(new ChartSpec(
                         "Data rates",
-                        Chart.BYTES + RATE,
+                        Chart.BYTES + PER_SECOND,
                         new Metric("From client", "recv_oct"),
                         new Metric("To client", "send_oct")));
             case CHANNEL ->
                 List.of(
                         new ChartSpec(
                                 "Publishing",
-                                RATE,
+                                PER_SECOND,
                                 publish,
                                 new Metric("Confirm", "confirm"),
                                 new Metric("Return", "return_unroutable")),
-                        new ChartSpec("Consuming", RATE, deliver, ack, new Metric("Redeliver", "redeliver")),
+                        new ChartSpec("Consuming", PER_SECOND, deliver, ack, new Metric("Redeliver", "redeliver")),
                         new ChartSpec(
                                 "Waiting messages", "", unacked, new Metric("Unconfirmed", "messages_unconfirmed")));
-            case NODE -> nodePlans();
+            case NODE -> nodeSpecs();
         };
     }
 
-    private static List<ChartSpec> nodePlans() {
+    private static List<ChartSpec> nodeSpecs() {
         return List.of(
                 new ChartSpec("Memory", Chart.BYTES, new Metric("Used", "mem_used")),
                 new ChartSpec("Disk space", Chart.BYTES, new Metric("Free", "disk_free")),
                 new ChartSpec(
                         "Disk traffic",
-                        Chart.BYTES + RATE,
+                        Chart.BYTES + PER_SECOND,
                         new Metric("Written", "io_write_bytes"),
                         new Metric("Read", "io_read_bytes")),
                 new ChartSpec(
                         "Churn",
-                        RATE,
+                        PER_SECOND,
                         new Metric("New connections", "connection_created"),
                         new Metric("New channels", "channel_created"),
                         new Metric("New queues", "queue_created")));
@@ -111,57 +111,58 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
      * @param vhost empty for an object that has none in its name
      */
     public static ObjectCharts of(BrokerQueries queries, PageFrame frame, Kind kind, String vhost, String name) {
-        String span =
-                STEPS.containsKey(frame.query().value("span")) ? frame.query().value("span") : MINUTES;
-        TimeAxis steps = Objects.requireNonNull(STEPS.get(span));
-        Duration step = steps.length();
-        Duration age = step.multipliedBy(steps.count());
-        List<ChartSpec> plans = plans(kind);
+        String span = AXES_BY_SPAN.containsKey(frame.query().value("span"))
+                ? frame.query().value("span")
+                : TEN_MINUTES;
+        TimeAxis axis = Objects.requireNonNull(AXES_BY_SPAN.get(span));
+        Duration step = axis.length();
+        Duration age = step.multipliedBy(axis.count());
+        List<ChartSpec> specs = specsFor(kind);
         ControlPath path = ControlPath.of("past", kind.word())
                 .with("vhost", vhost)
                 .with("name", name)
-                .with("levels", names(plans, false))
-                .with("rates", names(plans, true))
+                .with("levels", metricNames(specs, false))
+                .with("rates", metricNames(specs, true))
                 .with("age", Long.toString(age.toSeconds()))
                 .with("step", Long.toString(step.toSeconds()));
         try {
-            MetricHistoryView past = queries.get(path, MetricHistoryView.class);
-            List<Instant> instants = IntStream.rangeClosed(1, steps.count())
-                    .mapToObj(i -> frame.now().minus(step.multipliedBy(steps.count() - i)))
+            MetricHistoryView history = queries.get(path, MetricHistoryView.class);
+            List<Instant> instants = IntStream.rangeClosed(1, axis.count())
+                    .mapToObj(i -> frame.now().minus(step.multipliedBy(axis.count() - i)))
                     .toList();
             return new ObjectCharts(
-                    plans.stream().map(plan -> chart(plan, past, instants)).toList(), span, "");
-        } catch (BrokerRefusedException | BrokerUnavailableException failure) {
-            return new ObjectCharts(List.of(), span, "The charts cannot be read now: " + failure.getMessage());
+                    specs.stream().map(spec -> chart(spec, history, instants)).toList(), span, "");
+        } catch (BrokerRefusedException | BrokerUnavailableException e) {
+            return new ObjectCharts(List.of(), span, "The charts cannot be read now: " + e.getMessage());
         }
     }
 
     /** The spans of time that a user can choose. */
     public List<String> spans() {
-        return List.of(MINUTE, MINUTES, HOUR);
+        return List.of(ONE_MINUTE, TEN_MINUTES, ONE_HOUR);
     }
 
-    private static String names(List<ChartSpec> plans, boolean areRates) {
-        return plans.stream()
-                .filter(plan -> plan.unit().endsWith(RATE) == areRates)
-                .flatMap(plan -> plan.figures().stream())
+    private static String metricNames(List<ChartSpec> specs, boolean selectRates) {
+        return specs.stream()
+                .filter(spec -> spec.unit().endsWith(PER_SECOND) == selectRates)
+                .flatMap(spec -> spec.metrics().stream())
                 .map(Metric::name)
                 .collect(Collectors.joining(","));
     }
 
-    private static Chart chart(ChartSpec plan, MetricHistoryView past, List<Instant> instants) {
+    private static Chart chart(ChartSpec spec, MetricHistoryView history, List<Instant> instants) {
         List<Chart.Series> series = new ArrayList<>();
-        boolean isKnown = false;
-        for (Metric figure : plan.figures()) {
-            List<@Nullable Double> kept = past.figures().get(figure.name());
+        boolean hasData = false;
+        for (Metric metric : spec.metrics()) {
+            List<@Nullable Double> samples = history.figures().get(metric.name());
             List<Double> values = new ArrayList<>();
             for (int i = 0; i < instants.size(); i++) {
-                Double value = kept == null ? null : kept.get(i);
-                isKnown |= value != null;
+                Double value = samples == null ? null : samples.get(i);
+                hasData |= value != null;
                 values.add(value == null ? Double.NaN : value);
             }
-            series.add(new Chart.Series(figure.label(), values, plan.unit()));
+            series.add(new Chart.Series(metric.label(), values, spec.unit()));
         }
-        return Chart.of(plan.figures().get(0).name(), plan.title(), isKnown ? instants : List.of(), series);
+        return Chart.of(spec.metrics().get(0).name(), spec.title(), hasData ? instants : List.of(), series);
     }
 }

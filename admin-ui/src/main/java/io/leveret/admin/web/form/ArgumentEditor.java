@@ -11,7 +11,7 @@ import java.util.Optional;
  * {@code type1}, and buttons that add or remove a row. Pure.
  */
 public record ArgumentEditor(List<Group> groups) {
-    private static final int ROWS_MAX = 100;
+    private static final int MAX_ROWS = 100;
 
     /** A line of buttons. */
     public record Group(String title, List<Hint> hints) {
@@ -40,13 +40,13 @@ public record ArgumentEditor(List<Group> groups) {
     /** The rows to show: those up to the last that is filled in, and an empty one. A known key left at String gets its type. */
     public List<DefinitionRow> rows(SubmittedForm form) {
         List<DefinitionRow> rows = new ArrayList<>();
-        for (int i = 1; i <= ROWS_MAX; i++) {
+        for (int i = 1; i <= MAX_ROWS; i++) {
             String key = form.value("key" + i).strip();
             DefinitionRow.Type type = DefinitionRow.Type.of(form.value("type" + i));
             rows.add(DefinitionRow.of(
                     key,
                     form.value("value" + i),
-                    type == DefinitionRow.Type.STRING ? KnownKeys.ofArgument(key) : type));
+                    type == DefinitionRow.Type.STRING ? KnownKeys.argumentType(key) : type));
         }
         while (rows.size() > 1
                 && rows.get(rows.size() - 1).isEmpty()
@@ -63,38 +63,38 @@ public record ArgumentEditor(List<Group> groups) {
 
     /** What a key means; empty for an unknown one. */
     public String help(String key) {
-        return hint(key).map(Hint::help).orElse("");
+        return findHint(key).map(Hint::help).orElse("");
     }
 
     /** Whether the user pressed a button of the editor, and not the one that sends the form. */
-    public boolean isPressed(SubmittedForm form) {
+    public boolean hasEditAction(SubmittedForm form) {
         return form.fields().containsKey("add") || form.fields().containsKey("remove");
     }
 
     /** The form after that button. A key that has a row already keeps it. */
-    public SubmittedForm pressed(SubmittedForm form) {
-        List<DefinitionRow> before = rows(form);
+    public SubmittedForm applyEditAction(SubmittedForm form) {
+        List<DefinitionRow> currentRows = rows(form);
         List<DefinitionRow> rows = new ArrayList<>();
         Map<String, String> fields = new LinkedHashMap<>(form.fields());
         fields.keySet().removeIf(name -> name.matches("(key|value|type)[0-9]+"));
-        for (int i = 0; i < before.size(); i++) {
-            if (!before.get(i).isEmpty() && !form.value("remove").equals(Integer.toString(i + 1))) {
-                rows.add(before.get(i));
+        for (int i = 0; i < currentRows.size(); i++) {
+            if (!currentRows.get(i).isEmpty() && !form.value("remove").equals(Integer.toString(i + 1))) {
+                rows.add(currentRows.get(i));
             }
         }
-        String added = form.value("add");
-        if (rows.stream().noneMatch(row -> row.key().equals(added))) {
-            hint(added).ifPresent(hint -> rows.add(hint.row()));
+        String addedKey = form.value("add");
+        if (rows.stream().noneMatch(row -> row.key().equals(addedKey))) {
+            findHint(addedKey).ifPresent(hint -> rows.add(hint.row()));
         }
-        String next = "key" + (rows.size() + 1);
+        String focusField = "key" + (rows.size() + 1);
         for (int i = 1; i <= rows.size(); i++) {
             DefinitionRow row = rows.get(i - 1);
             fields.put("key" + i, row.key());
             fields.put("value" + i, row.value());
             fields.put("type" + i, row.type().word());
-            next = row.key().equals(added) ? "value" + i : next;
+            focusField = row.key().equals(addedKey) ? "value" + i : focusField;
         }
-        return new SubmittedForm(form.name(), fields, next, "");
+        return new SubmittedForm(form.name(), fields, focusField, "");
     }
 
     /**
@@ -102,7 +102,7 @@ public record ArgumentEditor(List<Group> groups) {
      *
      * @throws InvalidFormFieldException if a row cannot be read
      */
-    public Map<String, Object> read(SubmittedForm form) {
+    public Map<String, Object> parse(SubmittedForm form) {
         Map<String, Object> arguments = new LinkedHashMap<>();
         List<DefinitionRow> rows = rows(form);
         for (int i = 1; i <= rows.size(); i++) {
@@ -115,15 +115,15 @@ public record ArgumentEditor(List<Group> groups) {
                 throw new InvalidFormFieldException("key" + i, row.key() + " is given twice. Remove one of its rows.");
             }
             try {
-                arguments.put(row.key(), row.parsed());
-            } catch (DefinitionRow.ValueTypeMismatchException wrong) {
-                throw new InvalidFormFieldException("value" + i, String.valueOf(wrong.getMessage()));
+                arguments.put(row.key(), row.parseValue());
+            } catch (DefinitionRow.ValueTypeMismatchException e) {
+                throw new InvalidFormFieldException("value" + i, String.valueOf(e.getMessage()));
             }
         }
         return arguments;
     }
 
-    private Optional<Hint> hint(String key) {
+    private Optional<Hint> findHint(String key) {
         return groups.stream()
                 .flatMap(group -> group.hints().stream())
                 .filter(hint -> hint.row().key().equals(key))

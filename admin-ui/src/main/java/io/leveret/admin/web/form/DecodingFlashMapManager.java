@@ -15,10 +15,10 @@ final class DecodingFlashMapManager extends SessionFlashMapManager {
     @Override
     protected boolean isFlashMapForRequest(FlashMap flashMap, HttpServletRequest request) {
         String expected = flashMap.getTargetRequestPath();
-        return expected == null || expected.equals(decoded(request.getRequestURI()));
+        return expected == null || expected.equals(decode(request.getRequestURI()));
     }
 
-    static @Nullable String decoded(@Nullable String path) {
+    static @Nullable String decode(@Nullable String path) {
         return path == null ? null : UriUtils.decode(path, StandardCharsets.UTF_8);
     }
 }

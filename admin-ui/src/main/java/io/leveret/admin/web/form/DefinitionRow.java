@@ -64,19 +64,19 @@ public record DefinitionRow(String key, String value, Type type, String error) {
         if (value instanceof List<?> list) {
             return of(key, list.stream().map(String::valueOf).collect(Collectors.joining(", ")), Type.LIST);
         }
-        return of(key, value instanceof String text ? text : Json.text(value), Type.STRING);
+        return of(key, value instanceof String text ? text : Json.serialize(value), Type.STRING);
     }
 
     public boolean isEmpty() {
         return key.isBlank() && value.isBlank();
     }
 
-    public DefinitionRow withError(String sentence) {
-        return new DefinitionRow(key, value, type, sentence);
+    public DefinitionRow withError(String message) {
+        return new DefinitionRow(key, value, type, message);
     }
 
     /** The value as a JSON value. */
-    public Object parsed() throws ValueTypeMismatchException {
+    public Object parseValue() throws ValueTypeMismatchException {
         String text = value.strip();
         return switch (type) {
             case STRING -> value;
@@ -87,13 +87,13 @@ public record DefinitionRow(String key, String value, Type type, String error) {
                 }
                 yield Boolean.valueOf(text);
             }
-            case NUMBER -> number(text);
-            case LIST -> list(text);
+            case NUMBER -> parseNumber(text);
+            case LIST -> parseList(text);
         };
     }
 
     /** Reads words separated by commas, or a JSON list. */
-    private Object list(String text) throws ValueTypeMismatchException {
+    private Object parseList(String text) throws ValueTypeMismatchException {
         if (text.isEmpty()) {
             return List.of();
         }
@@ -102,19 +102,18 @@ public record DefinitionRow(String key, String value, Type type, String error) {
         }
         try {
             return Objects.requireNonNull(LenientJson.read(text));
-        } catch (NotJsonException fault) {
-            throw new ValueTypeMismatchException(
-                    key + ": “" + value + "” is not a JSON list: " + fault.getMessage() + ".");
+        } catch (NotJsonException e) {
+            throw new ValueTypeMismatchException(key + ": “" + value + "” is not a JSON list: " + e.getMessage() + ".");
         }
     }
 
-    private Object number(String text) throws ValueTypeMismatchException {
+    private Object parseNumber(String text) throws ValueTypeMismatchException {
         try {
             return Long.valueOf(text);
-        } catch (NumberFormatException notWhole) {
+        } catch (NumberFormatException notInteger) {
             try {
                 return Double.valueOf(text);
-            } catch (NumberFormatException notOne) {
+            } catch (NumberFormatException e) {
                 throw new ValueTypeMismatchException(key + ": “" + value + "” is not a number.");
             }
         }

@@ -29,22 +29,22 @@ final class FlashCookie implements FlashMapManager {
     private static final String NAME = "leveret-notice";
 
     /** By default nginx takes 4 kB for all headers of a response. */
-    private static final int CHARS_MAX = 2_800;
+    private static final int MAX_CHARS = 2_800;
 
     /** Longer than a redirect takes, because the clocks of admins differ. */
     private static final Duration VALIDITY = Duration.ofMinutes(5);
 
-    private static final String LEFT_BEHIND =
+    private static final String RESULT_UNAVAILABLE_MESSAGE =
             "Another admin has processed the form, and the result is too large to show here."
                     + " History has the outcome. To see such results, use sticky sessions on the load balancer.";
 
-    private final DecodingFlashMapManager session = new DecodingFlashMapManager();
-    private final CookieCipher seal;
+    private final DecodingFlashMapManager sessionManager = new DecodingFlashMapManager();
+    private final CookieCipher cipher;
     private final Caller caller;
     private final Clock clock;
 
-    FlashCookie(ClusterSettings cluster, Caller caller, Clock clock) {
-        this.seal = new CookieCipher("notice", cluster.sharedSecret());
+    FlashCookie(ClusterSettings clusterSettings, Caller caller, Clock clock) {
+        this.cipher = new CookieCipher("notice", clusterSettings.sharedSecret());
         this.caller = caller;
         this.clock = clock;
     }
@@ -52,60 +52,61 @@ final class FlashCookie implements FlashMapManager {
     @Override
     public void saveOutputFlashMap(FlashMap flash, HttpServletRequest request, HttpServletResponse response) {
         Map<String, FlashPayload.Value> values = new HashMap<>();
-        flash.forEach((name, value) -> values.compute(name, (key, none) -> FlashPayload.Value.of(value)));
-        String path = DecodingFlashMapManager.decoded(flash.getTargetRequestPath());
-        long until = clock.millis() + VALIDITY.toMillis();
+        flash.forEach((name, value) -> values.compute(name, (key, previous) -> FlashPayload.Value.of(value)));
+        String path = DecodingFlashMapManager.decode(flash.getTargetRequestPath());
+        long expiresAtMillis = clock.millis() + VALIDITY.toMillis();
         while (!flash.isEmpty()) {
-            String sealed = seal.seal(
-                    Json.text(new FlashPayload(path, until, values.size() == flash.size(), values)), caller.identity());
-            if (sealed.length() <= CHARS_MAX) {
-                response.addCookie(cookie(request, sealed, VALIDITY));
+            String encrypted = cipher.encrypt(
+                    Json.serialize(new FlashPayload(path, expiresAtMillis, values.size() == flash.size(), values)),
+                    caller.identity());
+            if (encrypted.length() <= MAX_CHARS) {
+                response.addCookie(cookie(request, encrypted, VALIDITY));
                 break;
             } else if (values.isEmpty()) {
                 break;
             }
-            values.remove(largest(values));
+            values.remove(largestKey(values));
         }
         flash.keySet().removeAll(values.keySet());
-        session.saveOutputFlashMap(flash, request, response);
+        sessionManager.saveOutputFlashMap(flash, request, response);
     }
 
-    private static String largest(Map<String, FlashPayload.Value> values) {
+    private static String largestKey(Map<String, FlashPayload.Value> values) {
         return values.entrySet().stream()
                 .max(Comparator.comparingInt(
-                        each -> each.getValue().json().toString().length()))
+                        entry -> entry.getValue().json().toString().length()))
                 .orElseThrow()
                 .getKey();
     }
 
     @Override
     public @Nullable FlashMap retrieveAndUpdate(HttpServletRequest request, HttpServletResponse response) {
-        FlashMap rest = session.retrieveAndUpdate(request, response);
-        FlashPayload notice = noticeFor(request).orElse(null);
-        if (notice == null) {
-            return rest;
+        FlashMap sessionFlash = sessionManager.retrieveAndUpdate(request, response);
+        FlashPayload payload = readPayload(request).orElse(null);
+        if (payload == null) {
+            return sessionFlash;
         }
         response.addCookie(cookie(request, "", Duration.ZERO));
-        FlashMap flash = rest == null ? new FlashMap() : rest;
-        flash.putAll(notice.attributes());
-        if (!notice.isWhole() && rest == null) {
-            flash.putIfAbsent("unfinished", LEFT_BEHIND);
+        FlashMap flash = sessionFlash == null ? new FlashMap() : sessionFlash;
+        flash.putAll(payload.attributes());
+        if (!payload.isWhole() && sessionFlash == null) {
+            flash.putIfAbsent("unfinished", RESULT_UNAVAILABLE_MESSAGE);
         }
         return flash;
     }
 
-    private Optional<FlashPayload> noticeFor(HttpServletRequest request) {
+    private Optional<FlashPayload> readPayload(HttpServletRequest request) {
         return Optional.ofNullable(WebUtils.getCookie(request, NAME))
-                .flatMap(cookie -> seal.open(cookie.getValue(), caller.identity()))
-                .map(text -> Json.view(Json.parse(text), FlashPayload.class))
-                .filter(notice -> notice.untilMillis() >= clock.millis())
-                .filter(notice -> notice.path() == null
-                        || notice.path().equals(DecodingFlashMapManager.decoded(request.getRequestURI())));
+                .flatMap(cookie -> cipher.decrypt(cookie.getValue(), caller.identity()))
+                .map(text -> Json.fromTree(Json.parse(text), FlashPayload.class))
+                .filter(payload -> payload.untilMillis() >= clock.millis())
+                .filter(payload -> payload.path() == null
+                        || payload.path().equals(DecodingFlashMapManager.decode(request.getRequestURI())));
     }
 
-    private static Cookie cookie(HttpServletRequest request, String value, Duration life) {
-        Cookie cookie = EncryptedCookie.cookie(NAME, value, request);
-        cookie.setMaxAge((int) life.toSeconds());
+    private static Cookie cookie(HttpServletRequest request, String value, Duration maxAge) {
+        Cookie cookie = EncryptedCookie.newCookie(NAME, value, request);
+        cookie.setMaxAge((int) maxAge.toSeconds());
         return cookie;
     }
 }

@@ -21,29 +21,29 @@ record FlashPayload(@Nullable String path, long untilMillis, boolean isWhole, Ma
         /** Null unless it is a string, a record of ours, or a list of either. */
         static @Nullable Value of(@Nullable Object value) {
             Object sample = value instanceof List<?> list ? (list.isEmpty() ? "" : list.get(0)) : value;
-            return sample != null && isPlain(sample.getClass())
-                    ? new Value(sample.getClass().getName(), Json.tree(value))
+            return sample != null && isSupportedType(sample.getClass())
+                    ? new Value(sample.getClass().getName(), Json.toTree(value))
                     : null;
         }
 
-        private static boolean isPlain(Class<?> type) {
+        private static boolean isSupportedType(Class<?> type) {
             return type == String.class || (type.isRecord() && type.getName().startsWith("io.leveret."));
         }
 
         /** Null if it comes from an admin of another release, and does not fit. */
         @Nullable
-        Object read() {
+        Object deserialize() {
             try {
-                Class<?> plain = Class.forName(type, false, FlashPayload.class.getClassLoader());
-                if (!isPlain(plain)) {
+                Class<?> valueClass = Class.forName(type, false, FlashPayload.class.getClassLoader());
+                if (!isSupportedType(valueClass)) {
                     return null;
                 }
                 return json.isArray()
                         ? json.values().stream()
-                                .map(each -> Json.view(each, plain))
+                                .map(element -> Json.fromTree(element, valueClass))
                                 .toList()
-                        : Json.view(json, plain);
-            } catch (ClassNotFoundException | JacksonException unknown) {
+                        : Json.fromTree(json, valueClass);
+            } catch (ClassNotFoundException | JacksonException e) {
                 return null;
             }
         }
@@ -52,9 +52,9 @@ record FlashPayload(@Nullable String path, long untilMillis, boolean isWhole, Ma
     Map<String, Object> attributes() {
         Map<String, Object> attributes = new HashMap<>();
         values.forEach((name, value) -> {
-            Object read = value.read();
-            if (read != null) {
-                attributes.put(name, read);
+            Object deserialized = value.deserialize();
+            if (deserialized != null) {
+                attributes.put(name, deserialized);
             }
         });
         return attributes;

@@ -15,31 +15,33 @@ public final class FormAction {
 
     /** Runs the action, which returns the sentence for its success. */
     public static void run(RedirectAttributes flash, Supplier<String> action) {
-        runSteps(flash, made -> action.get());
+        runSteps(flash, completedSteps -> action.get());
     }
 
     /** Runs an action of several changes. It adds a sentence to the list after each, so that a failure can name them. */
     public static void runSteps(RedirectAttributes flash, Function<List<String>, String> action) {
-        List<String> made = new ArrayList<>();
+        List<String> completedSteps = new ArrayList<>();
         try {
-            flash.addFlashAttribute("done", action.apply(made));
-        } catch (BrokerRefusedException | BrokerUnavailableException failed) {
-            String reason = sentence(String.valueOf(failed.getMessage()));
-            if (!made.isEmpty()) {
-                flash.addFlashAttribute("unfinished", String.join(" ", made) + " The next step failed. " + reason);
-            } else if (failed instanceof BrokerRefusedException) {
+            flash.addFlashAttribute("done", action.apply(completedSteps));
+        } catch (BrokerRefusedException | BrokerUnavailableException e) {
+            String reason = toSentence(String.valueOf(e.getMessage()));
+            if (!completedSteps.isEmpty()) {
+                flash.addFlashAttribute(
+                        "unfinished", String.join(" ", completedSteps) + " The next step failed. " + reason);
+            } else if (e instanceof BrokerRefusedException) {
                 flash.addFlashAttribute("refused", reason);
             } else {
-                throw failed;
+                throw e;
             }
         }
     }
 
     /** A node's reason as a sentence. A node's name at its beginning keeps its case. */
-    public static String sentence(String reason) {
-        String words = ErrorMessages.inWords(reason);
-        String text =
-                words.matches("(?s)[a-z]+ .*") ? Character.toUpperCase(words.charAt(0)) + words.substring(1) : words;
+    public static String toSentence(String reason) {
+        String message = ErrorMessages.inWords(reason);
+        String text = message.matches("(?s)[a-z]+ .*")
+                ? Character.toUpperCase(message.charAt(0)) + message.substring(1)
+                : message;
         return text.endsWith(".") ? text : text + ".";
     }
 }

@@ -21,10 +21,10 @@ public final class FormMessage {
             new Property("app_id", "App id", ""),
             new Property("timestamp", "Timestamp", "Seconds since 1970"));
 
-    private static final long PRIORITY_MAX = 255;
-    private static final long EXPIRATION_MAX = 315_360_000_000L;
+    private static final long MAX_PRIORITY = 255;
+    private static final long MAX_EXPIRATION = 315_360_000_000L;
     /** The end of the year 9999. A time in milliseconds, the usual mistake, is beyond it. */
-    private static final long TIMESTAMP_MAX = 253_402_300_799L;
+    private static final long MAX_TIMESTAMP = 253_402_300_799L;
 
     private FormMessage() {}
 
@@ -46,7 +46,7 @@ public final class FormMessage {
         for (Property property : PROPERTIES) {
             String text = fields.getOrDefault(property.name(), "").strip();
             if (!text.isEmpty()) {
-                properties.put(property.name(), value(property, text));
+                properties.put(property.name(), parseProperty(property, text));
             }
         }
         return new PublishRequest(
@@ -56,21 +56,21 @@ public final class FormMessage {
                 fields.getOrDefault("payload_encoding", "string"));
     }
 
-    private static Object value(Property property, String text) {
+    private static Object parseProperty(Property property, String text) {
         if (!ShortString.fits(text)) {
             throw new InvalidFormFieldException(
                     property.name(), property.label() + " may have " + ShortString.BYTES_MAX + " bytes at most.");
         }
         return switch (property.name()) {
-            case "priority" -> number(property, text, PRIORITY_MAX);
-            case "timestamp" -> number(property, text, TIMESTAMP_MAX);
+            case "priority" -> parseNumber(property, text, MAX_PRIORITY);
+            case "timestamp" -> parseNumber(property, text, MAX_TIMESTAMP);
             // AMQP carries this number as text.
-            case "expiration" -> Long.toString(number(property, text, EXPIRATION_MAX));
+            case "expiration" -> Long.toString(parseNumber(property, text, MAX_EXPIRATION));
             default -> text;
         };
     }
 
-    private static long number(Property property, String text, long max) {
+    private static long parseNumber(Property property, String text, long max) {
         if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) > max) {
             throw new InvalidFormFieldException(
                     property.name(),

@@ -14,7 +14,7 @@ public final class FormPairs {
     private static final Pattern PAIR =
             Pattern.compile("\\s*+([^=,\"]++)=\\s*+(?:\"([^\"]*+)\"\\s*+|([^,\"]*+))(?:,|$)");
 
-    private static final int QUOTED_MAX = 60;
+    private static final int MAX_EXCERPT_LENGTH = 60;
 
     private FormPairs() {}
 
@@ -26,44 +26,46 @@ public final class FormPairs {
     public static Map<String, Object> of(Map<String, String> fields, String field) {
         String text = fields.getOrDefault(field, "").strip();
         if (text.startsWith("{")) {
-            return json(text, field);
+            return parseJson(text, field);
         }
         Map<String, Object> pairs = new LinkedHashMap<>();
-        Matcher pair = PAIR.matcher(text);
-        for (int at = 0; at < text.length(); at = pair.end()) {
-            if (!pair.region(at, text.length()).lookingAt()) {
+        Matcher matcher = PAIR.matcher(text);
+        for (int position = 0; position < text.length(); position = matcher.end()) {
+            if (!matcher.region(position, text.length()).lookingAt()) {
                 throw new InvalidFormFieldException(
                         field,
-                        "The " + field + " cannot be read from " + quoted(text.substring(at))
+                        "The " + field + " cannot be read from " + quoteExcerpt(text.substring(position))
                                 + " on. Write key = value, and put a value with a comma in double quotes.");
             }
-            Object value = pair.group(2) == null ? value(pair.group(3).strip()) : pair.group(2);
-            if (pairs.put(pair.group(1).strip(), value) != null) {
+            Object value =
+                    matcher.group(2) == null ? parseValue(matcher.group(3).strip()) : matcher.group(2);
+            if (pairs.put(matcher.group(1).strip(), value) != null) {
                 throw new InvalidFormFieldException(
-                        field, "The " + field + " have " + quoted(pair.group(1)) + " twice. Remove one.");
+                        field, "The " + field + " have " + quoteExcerpt(matcher.group(1)) + " twice. Remove one.");
             }
         }
         return pairs;
     }
 
-    private static Map<String, Object> json(String text, String field) {
+    private static Map<String, Object> parseJson(String text, String field) {
         try {
-            return Json.object(Json.text(LenientJson.read(text)));
-        } catch (NotJsonException fault) {
+            return Json.parseObject(Json.serialize(LenientJson.read(text)));
+        } catch (NotJsonException e) {
             throw new InvalidFormFieldException(
-                    field, "The " + field + " are not a JSON object: " + fault.getMessage() + ".");
+                    field, "The " + field + " are not a JSON object: " + e.getMessage() + ".");
         }
     }
 
     /** Digits that begin with 0 stay text, because a number would lose the 0. */
-    private static Object value(String text) {
+    private static Object parseValue(String text) {
         if (text.matches("0|-?[1-9][0-9]{0,17}")) {
             return Long.valueOf(text);
         }
         return text.equals("true") || text.equals("false") ? (Object) Boolean.valueOf(text) : text;
     }
 
-    private static String quoted(String text) {
-        return "“" + (text.length() > QUOTED_MAX ? text.substring(0, QUOTED_MAX) + "…" : text).strip() + "”";
+    private static String quoteExcerpt(String text) {
+        return "“" + (text.length() > MAX_EXCERPT_LENGTH ? text.substring(0, MAX_EXCERPT_LENGTH) + "…" : text).strip()
+                + "”";
     }
 }

@@ -5,8 +5,8 @@ public final class InvalidFormFieldException extends RuntimeException {
     private final String field;
 
     /** @param field the name of the field in the request */
-    InvalidFormFieldException(String field, String sentence) {
-        super(sentence);
+    InvalidFormFieldException(String field, String message) {
+        super(message);
         this.field = field;
     }
 

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** The types of the values of policy keys, and of the arguments that are named after them. Pure. */
 public final class KnownKeys {
-    private static final Set<String> NUMBERS = Set.of(
+    private static final Set<String> NUMERIC_KEYS = Set.of(
             PolicyKeys.HA_SYNC_BATCH_SIZE,
             PolicyKeys.HA_MIN_IN_SYNC,
             PolicyKeys.CONSUMER_TIMEOUT,
@@ -20,23 +20,23 @@ public final class KnownKeys {
     private KnownKeys() {}
 
     /** @param haMode the value of {@code ha-mode} in the same policy, which decides the type of {@code ha-params} */
-    public static Type ofPolicy(String key, String haMode) {
+    public static Type policyKeyType(String key, String haMode) {
         return switch (key) {
             case PolicyKeys.HA_PARAMS ->
                 haMode.equals("nodes") ? Type.LIST : haMode.equals("exactly") ? Type.NUMBER : Type.STRING;
             case PolicyKeys.HA_REPLACE_LOST -> Type.BOOLEAN;
-            default -> NUMBERS.contains(key) || PolicyKeys.LIMITS.contains(key) ? Type.NUMBER : Type.STRING;
+            default -> NUMERIC_KEYS.contains(key) || PolicyKeys.LIMITS.contains(key) ? Type.NUMBER : Type.STRING;
         };
     }
 
     /** String for an unknown argument. */
-    static Type ofArgument(String key) {
+    static Type argumentType(String key) {
         return switch (key) {
             case "x-max-priority", "x-quorum-initial-group-size" -> Type.NUMBER;
             case "x-single-active-consumer" -> Type.BOOLEAN;
             default ->
                 key.startsWith(PolicyPrecedence.ARGUMENT_PREFIX)
-                        ? ofPolicy(key.substring(PolicyPrecedence.ARGUMENT_PREFIX.length()), "")
+                        ? policyKeyType(key.substring(PolicyPrecedence.ARGUMENT_PREFIX.length()), "")
                         : Type.STRING;
         };
     }

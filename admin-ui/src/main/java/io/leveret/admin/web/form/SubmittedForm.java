@@ -19,7 +19,7 @@ public record SubmittedForm(String name, Map<String, String> fields, String fiel
     static final SubmittedForm NONE = of("", Map.of());
 
     /** The session holds the form until the next page, so values beyond so many characters in all are left out. */
-    private static final int KEPT_MAX = 200_000;
+    private static final int MAX_RETAINED_CHARS = 200_000;
 
     /** The form as it was sent. */
     public static SubmittedForm of(String name, Map<String, String> fields) {
@@ -27,47 +27,47 @@ public record SubmittedForm(String name, Map<String, String> fields, String fiel
     }
 
     /** The form with a field that cannot be read. */
-    public SubmittedForm refused(InvalidFormFieldException wrong) {
-        return new SubmittedForm(name, fields, wrong.field(), String.valueOf(wrong.getMessage()));
+    public SubmittedForm withError(InvalidFormFieldException e) {
+        return new SubmittedForm(name, fields, e.field(), String.valueOf(e.getMessage()));
     }
 
     /** The form with a fault that the cluster has found. */
-    public SubmittedForm refused(BrokerRefusedException refused) {
+    public SubmittedForm withError(BrokerRefusedException e) {
         return new SubmittedForm(
-                name, fields, "", ErrorMessages.inWords(refused.error().reason()));
+                name, fields, "", ErrorMessages.inWords(e.error().reason()));
     }
 
     /** Hands the form to the next page. */
-    public void keep(RedirectAttributes flash) {
-        Map<String, String> kept = new HashMap<>();
-        int room = KEPT_MAX;
-        for (Map.Entry<String, String> each : fields.entrySet()) {
-            int length = each.getKey().length() + each.getValue().length();
-            if (length <= room) {
-                kept.put(each.getKey(), each.getValue());
-                room -= length;
+    public void saveTo(RedirectAttributes flash) {
+        Map<String, String> retained = new HashMap<>();
+        int remainingChars = MAX_RETAINED_CHARS;
+        for (Map.Entry<String, String> entry : fields.entrySet()) {
+            int length = entry.getKey().length() + entry.getValue().length();
+            if (length <= remainingChars) {
+                retained.put(entry.getKey(), entry.getValue());
+                remainingChars -= length;
             }
         }
-        flash.addFlashAttribute(ATTRIBUTE, new SubmittedForm(name, kept, field, fault));
+        flash.addFlashAttribute(ATTRIBUTE, new SubmittedForm(name, retained, field, fault));
     }
 
     /** This form if it has that name, and otherwise one without values. */
-    public SubmittedForm into(String form) {
-        return name.equals(form) ? this : NONE;
+    public SubmittedForm into(String formName) {
+        return name.equals(formName) ? this : NONE;
     }
 
     /** The text of a field; empty when there is none. */
-    public String value(String of) {
-        return fields.getOrDefault(of, "");
+    public String value(String fieldName) {
+        return fields.getOrDefault(fieldName, "");
     }
 
     /** The value of {@code aria-invalid} for a field. */
-    public @Nullable String invalid(String candidate) {
-        return !fault.isEmpty() && field.equals(candidate) ? "true" : null;
+    public @Nullable String invalid(String fieldName) {
+        return !fault.isEmpty() && field.equals(fieldName) ? "true" : null;
     }
 
     /** Whether the user fills in this field next. */
-    public boolean hasFocus(String candidate) {
-        return fault.isEmpty() && field.equals(candidate);
+    public boolean hasFocus(String fieldName) {
+        return fault.isEmpty() && field.equals(fieldName);
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Alarms, pauses and broken links of nodes. Every page shows their titles; the overview and the pages of nodes also explain them. */
 public final class AlarmBanners {
-    private static final String LAST_RESORT =
+    private static final String FORCE_BOOT_ADVICE =
             "Only if the others are really down and cannot be started in time, run leveretctl stop_app, force_boot "
                     + "and start_app on one node: see docs/operating/recovery.md.";
 
@@ -32,7 +32,7 @@ public final class AlarmBanners {
                 "No queue takes or delivers messages, and nothing can be changed. "
                         + Advice.of(SafetyReason.NO_MAJORITY, cluster)
                         + " The cluster resumes automatically when a majority of its nodes reach each other. "
-                        + LAST_RESORT));
+                        + FORCE_BOOT_ADVICE));
         banners.addAll(of(cluster.nodes(), cluster, false));
         return banners;
     }
@@ -42,7 +42,7 @@ public final class AlarmBanners {
         return of(List.of(node), cluster, true);
     }
 
-    private static List<Banner> of(List<NodeView> nodes, ClusterState cluster, boolean isPauseShown) {
+    private static List<Banner> of(List<NodeView> nodes, ClusterState cluster, boolean includePauses) {
         List<Banner> banners = new ArrayList<>();
         for (BrokenLink link : cluster.brokenLinks()) {
             if (nodes.stream().map(NodeView::name).anyMatch(link::involves)) {
@@ -56,38 +56,38 @@ public final class AlarmBanners {
         }
         for (NodeView node : nodes) {
             String name = cluster.shortName(node.name());
-            NodeFigures figures = node.figures();
-            boolean isDiskHanging = figures != null && Boolean.TRUE.equals(figures.isDiskHanging());
+            NodeFigures stats = node.figures();
+            boolean isDiskHanging = stats != null && Boolean.TRUE.equals(stats.isDiskHanging());
             if (isDiskHanging) {
                 banners.add(
                         new Banner(
                                 "The disk of " + name + " is not responding",
                                 "The node is suspended, and its queues move to other nodes. It resumes automatically when the disk responds."));
-            } else if (isPauseShown && node.isRunning() && node.isPaused()) {
+            } else if (includePauses && node.isRunning() && node.isPaused()) {
                 banners.add(new Banner(
                         name + " has no majority and is paused",
                         "It closed its client connections and confirms nothing until the other nodes are back. "
-                                + LAST_RESORT));
+                                + FORCE_BOOT_ADVICE));
             }
-            if (figures == null) {
+            if (stats == null) {
                 continue;
             }
-            if (Boolean.TRUE.equals(figures.isMemoryAlarm())) {
-                banners.add(new Banner("Memory alarm on " + name + ": publishers are blocked", memory(figures)));
+            if (Boolean.TRUE.equals(stats.isMemoryAlarm())) {
+                banners.add(new Banner("Memory alarm on " + name + ": publishers are blocked", memoryAlarmText(stats)));
             }
-            if (Boolean.TRUE.equals(figures.isDiskAlarm())) {
+            if (Boolean.TRUE.equals(stats.isDiskAlarm())) {
                 banners.add(new Banner(
                         "Disk alarm on " + name + ": publishers are blocked",
-                        Formats.bytes(figures.diskFree()) + " free, limit " + Formats.bytes(figures.diskFreeLimit())
+                        Formats.bytes(stats.diskFree()) + " free, limit " + Formats.bytes(stats.diskFreeLimit())
                                 + ". Consumers are not affected. The alarm ends when more than the limit is free."));
             }
         }
         return banners;
     }
 
-    private static String memory(NodeFigures figures) {
-        Long used = figures.memoryUsed();
-        Long limit = figures.memoryLimit();
+    private static String memoryAlarmText(NodeFigures stats) {
+        Long used = stats.memoryUsed();
+        Long limit = stats.memoryLimit();
         if (used != null && limit != null && used <= limit) {
             return "The heap is full. Consumers are not affected. The alarm ends when they have freed some of it."
                     + " For a larger heap, raise -Xmx in LEVERET_JAVA_OPTS.";

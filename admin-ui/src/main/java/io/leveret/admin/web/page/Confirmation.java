@@ -16,15 +16,15 @@ public record Confirmation(String title, List<String> consequences, List<String>
 
     /** Ends a request before it has changed anything. The user gets the question as a page. */
     static final class ConfirmationRequiredException extends RuntimeException {
-        private final transient Confirmation question;
+        private final transient Confirmation confirmation;
 
-        private ConfirmationRequiredException(Confirmation question) {
-            super(question.title(), null, false, false);
-            this.question = question;
+        private ConfirmationRequiredException(Confirmation confirmation) {
+            super(confirmation.title(), null, false, false);
+            this.confirmation = confirmation;
         }
 
-        Confirmation question() {
-            return question;
+        Confirmation confirmation() {
+            return confirmation;
         }
     }
 
@@ -34,7 +34,7 @@ public record Confirmation(String title, List<String> consequences, List<String>
     }
 
     /** The question before a binding is removed, on the pages of both its ends. */
-    public static Confirmation beforeUnbinding(String source, String destination, String back) {
+    public static Confirmation forUnbind(String source, String destination, String back) {
         return of(
                 "Unbind " + destination + " from " + source + "?",
                 "Messages that only this binding matches no longer reach " + destination
@@ -50,7 +50,7 @@ public record Confirmation(String title, List<String> consequences, List<String>
     }
 
     /** Returns only if the user has confirmed the form. */
-    public void askUnlessConfirmed(Map<String, String> fields) {
+    public void requireConfirmed(Map<String, String> fields) {
         if (!isConfirmed(fields)) {
             throw new ConfirmationRequiredException(this);
         }

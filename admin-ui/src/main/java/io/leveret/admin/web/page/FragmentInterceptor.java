@@ -16,7 +16,7 @@ public final class FragmentInterceptor implements HandlerInterceptor {
 
     private static final String LAYOUT = "fragments/layout";
     /** Elements of the layout, which is a template of its own. */
-    private static final Set<String> OF_EVERY_PAGE = Set.of("health", "alarm-line");
+    private static final Set<String> LAYOUT_FRAGMENTS = Set.of("health", "alarm-line");
 
     private static final Pattern ID = Pattern.compile("[a-z-]{1,40}");
 
@@ -29,7 +29,7 @@ public final class FragmentInterceptor implements HandlerInterceptor {
         }
         String view = page.getViewName();
         if (view != null && !view.startsWith("redirect:") && !view.contains("::")) {
-            page.setViewName((OF_EVERY_PAGE.contains(fragment) ? LAYOUT : view) + " :: #" + fragment);
+            page.setViewName((LAYOUT_FRAGMENTS.contains(fragment) ? LAYOUT : view) + " :: #" + fragment);
         }
     }
 }

@@ -14,10 +14,10 @@ import java.util.List;
  */
 public record LimitRow(String kind, String owner, String limit, int value, long used) {
     /** The limits that a vhost can have. */
-    public static final List<String> OF_VHOSTS = List.of("max-connections", "max-queues");
+    public static final List<String> VHOST_LIMITS = List.of("max-connections", "max-queues");
 
     /** The share of a limit from which on the page warns. */
-    private static final double NEAR = 0.8;
+    private static final double WARNING_THRESHOLD = 0.8;
 
     public boolean isLimited() {
         return value >= 0;
@@ -37,7 +37,7 @@ public record LimitRow(String kind, String owner, String limit, int value, long 
         if (used >= value) {
             return Pill.of("bad", value == 0 ? "nothing allowed" : "reached");
         }
-        return used >= value * NEAR
+        return used >= value * WARNING_THRESHOLD
                 ? Pill.of("warn", "near")
                 : Pill.of("ok", "room for " + Formats.number(value - used));
     }

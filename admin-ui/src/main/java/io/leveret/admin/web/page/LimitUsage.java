@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class LimitUsage {
     private final BrokerQueries queries;
     private final QueueList queueList;
-    private final Map<String, Map<String, Long>> ofVhosts = new HashMap<>();
-    private final Map<String, Map<String, Long>> ofUsers = new HashMap<>();
+    private final Map<String, Map<String, Long>> vhostCounts = new HashMap<>();
+    private final Map<String, Map<String, Long>> userCounts = new HashMap<>();
     private @Nullable List<ConnectionView> connections;
 
     public LimitUsage(BrokerQueries queries, QueueList queueList) {
@@ -29,7 +29,8 @@ public final class LimitUsage {
     }
 
     public long ofVhost(String vhost, String limit) {
-        return ofVhosts.computeIfAbsent(
+        return vhostCounts
+                .computeIfAbsent(
                         limit,
                         key -> key.equals("max-queues")
                                 ? queueList.groups().stream()
@@ -37,30 +38,31 @@ public final class LimitUsage {
                                         .collect(Collectors.groupingBy(
                                                 group -> group.example().vhost(),
                                                 Collectors.summingLong(QueueGroup::size)))
-                                : counted(connections(), ConnectionView::vhost))
+                                : countBy(connections(), ConnectionView::vhost))
                 .getOrDefault(vhost, 0L);
     }
 
     public long ofUser(String user, String limit) {
-        return ofUsers.computeIfAbsent(
+        return userCounts
+                .computeIfAbsent(
                         limit,
                         key -> key.equals("max-channels")
-                                ? counted(
+                                ? countBy(
                                         queries.list(ControlPath.of("channels"), ChannelView.class), ChannelView::user)
-                                : counted(connections(), ConnectionView::user))
+                                : countBy(connections(), ConnectionView::user))
                 .getOrDefault(user, 0L);
     }
 
     private List<ConnectionView> connections() {
-        List<ConnectionView> known = connections;
-        if (known == null) {
-            known = queries.list(ControlPath.of("connections"), ConnectionView.class);
-            connections = known;
+        List<ConnectionView> cached = connections;
+        if (cached == null) {
+            cached = queries.list(ControlPath.of("connections"), ConnectionView.class);
+            connections = cached;
         }
-        return known;
+        return cached;
     }
 
-    private static <T> Map<String, Long> counted(List<T> objects, Function<T, String> owner) {
+    private static <T> Map<String, Long> countBy(List<T> objects, Function<T, String> owner) {
         return objects.stream().collect(Collectors.groupingBy(owner, Collectors.counting()));
     }
 }

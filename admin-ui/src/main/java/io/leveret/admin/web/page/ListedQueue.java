@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * @param rank the place of its group in the order, as a text
  * @param value its figure in the order; 0 when the order is not by a figure
  */
-public record ListedQueue(QueueSafety group, String name, boolean isWanted, String rank, double value) {
+public record ListedQueue(QueueSafety group, String name, boolean matchesFilter, String rank, double value) {
 
     /** An order of queues: by a text of their groups, then by a figure, then by their names. */
     public record Order(String column, Function<QueueSafety, String> rank, QueueValues values) {
@@ -28,7 +28,7 @@ public record ListedQueue(QueueSafety group, String name, boolean isWanted, Stri
         }
 
         /** By a figure of each queue. */
-        public static Order byFigure(String column, QueueValues values) {
+        public static Order byMetric(String column, QueueValues values) {
             return new Order(column, group -> "", values);
         }
 
@@ -47,15 +47,15 @@ public record ListedQueue(QueueSafety group, String name, boolean isWanted, Stri
     /** The page that a request asks for, of the groups that pass the filter. */
     public static TableList<ListedQueue> page(
             List<QueueSafety> groups, Predicate<QueueSafety> filter, Order order, HttpServletRequest request) {
-        List<ListedQueue> all = new ArrayList<>();
+        List<ListedQueue> queues = new ArrayList<>();
         for (QueueSafety group : groups) {
-            boolean isWanted = filter.test(group);
+            boolean matchesFilter = filter.test(group);
             String rank = order.rank().apply(group);
             for (String name : group.names()) {
-                all.add(new ListedQueue(
+                queues.add(new ListedQueue(
                         group,
                         name,
-                        isWanted,
+                        matchesFilter,
                         rank,
                         order.values().of(group.queue().vhost(), name)));
             }
@@ -63,8 +63,8 @@ public record ListedQueue(QueueSafety group, String name, boolean isWanted, Stri
         TableList.Columns<ListedQueue> columns = new TableList.Columns<>(
                 Map.of(order.column(), ListedQueue::compare),
                 order.column(),
-                (queue, text, parameters) -> queue.isWanted() && text.test(queue.name()));
-        return TableList.of(all, columns, request);
+                (queue, text, parameters) -> queue.matchesFilter() && text.test(queue.name()));
+        return TableList.of(queues, columns, request);
     }
 
     private static int compare(ListedQueue a, ListedQueue b) {

@@ -10,7 +10,7 @@ public final class NoAccessException extends RuntimeException {
     }
 
     /** Throws unless the user has the tag. */
-    public static void unless(SignedInUser user, Tag tag) {
+    public static void requireTag(SignedInUser user, Tag tag) {
         if (!user.has(tag)) {
             throw new NoAccessException("This requires the tag " + tag.word() + "; " + user.name() + " has "
                     + (user.tags().isEmpty() ? "none" : String.join(", ", user.tags())) + ".");
@@ -18,15 +18,15 @@ public final class NoAccessException extends RuntimeException {
     }
 
     /** Throws unless the user may see the vhost. */
-    public static void unlessVisible(SignedInUser user, String vhost) {
+    public static void requireVhostAccess(SignedInUser user, String vhost) {
         if (!user.maySee(vhost)) {
             throw new NoAccessException(user.name() + " has no permission in the virtual host " + vhost + ".");
         }
     }
 
     /** Throws unless the user may set policies of the vhost. */
-    public static void unlessPolicies(SignedInUser user, String vhost) {
-        unless(user, Tag.POLICYMAKER);
-        unlessVisible(user, vhost);
+    public static void requirePolicyAccess(SignedInUser user, String vhost) {
+        requireTag(user, Tag.POLICYMAKER);
+        requireVhostAccess(user, vhost);
     }
 }

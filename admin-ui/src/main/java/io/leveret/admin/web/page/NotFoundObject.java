@@ -13,8 +13,8 @@ import org.springframework.web.util.UriUtils;
  * @param vhost empty for an object of the whole cluster
  */
 record NotFoundObject(Kind kind, String vhost, String name) {
-    private static final String DELETED = "Check the spelling. It may also have been deleted.";
-    private static final String CLOSED = "It has probably been closed. A client that reconnects gets a new name.";
+    private static final String DELETED_HINT = "Check the spelling. It may also have been deleted.";
+    private static final String CLOSED_HINT = "It has probably been closed. A client that reconnects gets a new name.";
 
     /** By the first segment of the path in the control API. */
     private static final Map<String, Kind> KINDS = Map.of(
@@ -24,20 +24,20 @@ record NotFoundObject(Kind kind, String vhost, String name) {
                             true,
                             "/queues",
                             "Check the spelling. A client may also have deleted it, or it has expired or ended with its client."),
-            "exchanges", new Kind("exchange", true, "/exchanges", DELETED),
-            "policies", new Kind("policy", true, "/policies", DELETED),
-            "operator-policies", new Kind("operator policy", true, "/operator-policies", DELETED),
-            "connections", new Kind("connection", false, "/connections", CLOSED),
-            "channels", new Kind("channel", false, "/channels", CLOSED),
-            "users", new Kind("user", false, "/users", DELETED),
-            "vhosts", new Kind("virtual host", false, "/vhosts", DELETED),
+            "exchanges", new Kind("exchange", true, "/exchanges", DELETED_HINT),
+            "policies", new Kind("policy", true, "/policies", DELETED_HINT),
+            "operator-policies", new Kind("operator policy", true, "/operator-policies", DELETED_HINT),
+            "connections", new Kind("connection", false, "/connections", CLOSED_HINT),
+            "channels", new Kind("channel", false, "/channels", CLOSED_HINT),
+            "users", new Kind("user", false, "/users", DELETED_HINT),
+            "vhosts", new Kind("virtual host", false, "/vhosts", DELETED_HINT),
             "nodes", new Kind("node", false, "/cluster", "The name of a node includes its host: rabbit@host."));
 
     /** A kind of object, the page that lists them, and why one is usually missing. */
-    record Kind(String word, boolean isInVhost, String list, String usualCause) {}
+    record Kind(String word, boolean isInVhost, String list, String likelyCause) {}
 
     /** The object at a path of the control API; null if the path names none. */
-    static @Nullable NotFoundObject at(String path) {
+    static @Nullable NotFoundObject fromPath(String path) {
         List<String> segments = Stream.of(path.substring("/control/".length()).split("/", -1))
                 .map(segment -> UriUtils.decode(segment, StandardCharsets.UTF_8))
                 .toList();
@@ -58,7 +58,7 @@ record NotFoundObject(Kind kind, String vhost, String name) {
     /** Who sees a virtual host may see the history of its objects. The rest of the history is for administrators. */
     String explanation(DeletionLog deletions) {
         return kind.isInVhost()
-                ? deletions.lastDeletion(kind.word(), vhost, name).orElse(kind.usualCause())
-                : kind.usualCause();
+                ? deletions.lastDeletion(kind.word(), vhost, name).orElse(kind.likelyCause())
+                : kind.likelyCause();
     }
 }

@@ -37,12 +37,12 @@ import org.springframework.web.servlet.HandlerInterceptor;
 @Component
 public class PageAccessInterceptor implements HandlerInterceptor {
     private final BrokerQueries queries;
-    private final ExternalLoginManager external;
+    private final ExternalLoginManager externalLogins;
     private final LoginSettings settings;
 
-    PageAccessInterceptor(BrokerQueries queries, ExternalLoginManager external, LoginSettings settings) {
+    PageAccessInterceptor(BrokerQueries queries, ExternalLoginManager externalLogins, LoginSettings settings) {
         this.settings = settings;
-        this.external = external;
+        this.externalLogins = externalLogins;
         this.queries = queries;
     }
 
@@ -54,47 +54,48 @@ public class PageAccessInterceptor implements HandlerInterceptor {
                 || request.getDispatcherType() == DispatcherType.ERROR) {
             return true;
         }
-        Authentication session = SecurityContextHolder.getContext().getAuthentication();
-        Object login = session == null ? null : session.getPrincipal();
-        boolean isSso = login instanceof ExternalLogin ticket && ticket.sso() != null;
+        Authentication authentication = SecurityContextHolder.getContext().getAuthentication();
+        Object login = authentication == null ? null : authentication.getPrincipal();
+        boolean isSso = login instanceof ExternalLogin externalLogin && externalLogin.sso() != null;
         // A cookie may be from before passwords were disabled.
         if (!isSso && !settings.hasPasswordForm()) {
             logOut("/login?expired", request, response);
             return false;
         }
-        SignedInUser now = current(login, request, response)
+        SignedInUser currentUser = refreshUser(login, request, response)
                 .map(user -> SignedInUser.of(user, queries))
                 .orElse(null);
-        if (now == null) {
-            end(isSso, request, response);
+        if (currentUser == null) {
+            handleExpiredLogin(isSso, request, response);
             return false;
         }
         // A new context, because the one of the session is shared with its other requests.
-        SecurityContextHolder.setContext(
-                new SecurityContextImpl(UsernamePasswordAuthenticationToken.authenticated(now, null, List.of())));
-        RequiresTag needs = ApiAccessInterceptor.needs(method);
-        if (needs != null) {
-            NoAccessException.unless(now, needs.value());
+        SecurityContextHolder.setContext(new SecurityContextImpl(
+                UsernamePasswordAuthenticationToken.authenticated(currentUser, null, List.of())));
+        RequiresTag requiredTag = ApiAccessInterceptor.requiredTag(method);
+        if (requiredTag != null) {
+            NoAccessException.requireTag(currentUser, requiredTag.value());
         }
         return true;
     }
 
     /** The user with the present rights; empty when the login must end. */
-    private Optional<AuthenticatedUser> current(
+    private Optional<AuthenticatedUser> refreshUser(
             @Nullable Object login, HttpServletRequest request, HttpServletResponse response) {
-        if (login instanceof ExternalLogin ticket) {
-            return external.current(ticket, request, response);
+        if (login instanceof ExternalLogin externalLogin) {
+            return externalLogins.currentUser(externalLogin, request, response);
         }
-        return login instanceof SignedInUser then
-                ? queries.rights(then.name()).filter(now -> now.stamp().equals(then.stamp()))
+        return login instanceof SignedInUser sessionUser
+                ? queries.findPermissions(sessionUser.name())
+                        .filter(latest -> latest.stamp().equals(sessionUser.stamp()))
                 : Optional.empty();
     }
 
     /** The identity provider may still know the user, and then sends the browser straight back. A form cannot go that way. */
-    private static void end(boolean isSso, HttpServletRequest request, HttpServletResponse response)
+    private static void handleExpiredLogin(boolean isSso, HttpServletRequest request, HttpServletResponse response)
             throws IOException, ServletException {
         if (isSso && request.getMethod().equals("GET")) {
-            SavedRequestCookie.remember(request, response);
+            SavedRequestCookie.save(request, response);
             response.sendRedirect(request.getContextPath() + RequestPaths.SSO_START);
         } else {
             logOut(isSso ? "/login?expired" : "/login?ended", request, response);

@@ -25,73 +25,73 @@ class PageErrorHandler {
     }
 
     @ExceptionHandler
-    ModelAndView ask(Confirmation.ConfirmationRequiredException open, HttpServletRequest request) {
+    ModelAndView showConfirmation(Confirmation.ConfirmationRequiredException e, HttpServletRequest request) {
         Map<String, String> fields = new LinkedHashMap<>();
         request.getParameterMap().forEach((name, values) -> fields.put(name, values[0]));
         fields.remove("_csrf");
         return new ModelAndView(
-                "question", Map.of("question", open.question(), "fields", fields, "action", RequestPaths.of(request)));
+                "question", Map.of("question", e.confirmation(), "fields", fields, "action", RequestPaths.of(request)));
     }
 
     @ExceptionHandler
-    ModelAndView unavailable(BrokerUnavailableException unavailable) {
-        if (String.valueOf(unavailable.getMessage()).contains("has no majority")) {
-            return page(
+    ModelAndView handleUnavailable(BrokerUnavailableException e) {
+        if (String.valueOf(e.getMessage()).contains("has no majority")) {
+            return errorPage(
                     503,
                     "The cluster has no majority",
                     "Nothing was changed. Start the nodes that the overview shows as down, and try again.");
         }
-        return page(
+        return errorPage(
                 503,
                 "No node is available",
-                "Nothing can be shown or changed, because " + unavailable.getMessage()
+                "Nothing can be shown or changed, because " + e.getMessage()
                         + ". Start the nodes, or check LEVERET_NODES and the secret of the admin.");
     }
 
     @ExceptionHandler
-    ModelAndView backendUnavailable(AuthBackendUnavailableException unavailable) {
-        return page(
+    ModelAndView handleBackendUnavailable(AuthBackendUnavailableException e) {
+        return errorPage(
                 503,
                 "Your rights cannot be checked now",
-                "Nothing was changed, and you stay logged in. Reason: " + unavailable.getMessage());
+                "Nothing was changed, and you stay logged in. Reason: " + e.getMessage());
     }
 
     @ExceptionHandler
-    ModelAndView providerUnavailable(ProviderException unavailable) {
-        return page(
+    ModelAndView handleProviderUnavailable(ProviderException e) {
+        return errorPage(
                 503,
                 "Your login cannot be renewed now",
-                "Nothing was changed, and you stay logged in. " + unavailable.getMessage());
+                "Nothing was changed, and you stay logged in. " + e.getMessage());
     }
 
     @ExceptionHandler
-    ModelAndView unknownOutcome(UnknownOutcomeException unknown) {
-        return page(
+    ModelAndView handleUnknownOutcome(UnknownOutcomeException e) {
+        return errorPage(
                 504,
                 "It is not known whether the change was made",
-                unknown.getMessage()
+                e.getMessage()
                         + ". Look at the object before you try again. The history lists this change with an unknown outcome.");
     }
 
     @ExceptionHandler
-    ModelAndView refused(BrokerRefusedException refused) {
-        NotFoundObject missing = refused.status() == 404 ? NotFoundObject.at(refused.path()) : null;
+    ModelAndView handleRefusal(BrokerRefusedException e) {
+        NotFoundObject missing = e.status() == 404 ? NotFoundObject.fromPath(e.path()) : null;
         if (missing != null) {
-            return page(404, missing.title(), missing.explanation(deletions))
+            return errorPage(404, missing.title(), missing.explanation(deletions))
                     .addObject("list", missing.kind().list());
         }
-        return page(
-                refused.status(),
+        return errorPage(
+                e.status(),
                 "The cluster refused the request",
-                ErrorMessages.inWords(refused.error().reason()));
+                ErrorMessages.inWords(e.error().reason()));
     }
 
     @ExceptionHandler
-    ModelAndView noAccess(NoAccessException no) {
-        return page(403, "No access to this page", String.valueOf(no.getMessage()));
+    ModelAndView handleNoAccess(NoAccessException e) {
+        return errorPage(403, "No access to this page", String.valueOf(e.getMessage()));
     }
 
-    private static ModelAndView page(int status, String title, String text) {
+    private static ModelAndView errorPage(int status, String title, String text) {
         ModelAndView page = new ModelAndView("problem", Map.of("title", title, "text", text));
         page.setStatus(HttpStatus.valueOf(status));
         return page;

@@ -16,30 +16,30 @@ public final class PageFrame {
     public static final List<Integer> INTERVALS = List.of(5, 30, 0);
 
     private final SignedInUser user;
-    private final String chosenVhost;
-    private final int every;
+    private final String selectedVhost;
+    private final int refreshSeconds;
     private final Instant now;
     private final PageQuery query;
-    private final Supplier<StatusBar> reading;
+    private final Supplier<StatusBar> barLoader;
     private @Nullable StatusBar bar;
 
     /**
-     * @param chosenVhost empty for all
-     * @param every seconds between refreshes; 0 turns refreshing off
+     * @param selectedVhost empty for all
+     * @param refreshSeconds seconds between refreshes; 0 turns refreshing off
      */
     PageFrame(
             SignedInUser user,
-            String chosenVhost,
-            int every,
+            String selectedVhost,
+            int refreshSeconds,
             Instant now,
             PageQuery query,
-            Supplier<StatusBar> reading) {
+            Supplier<StatusBar> barLoader) {
         this.user = user;
-        this.chosenVhost = chosenVhost;
-        this.every = every;
+        this.selectedVhost = selectedVhost;
+        this.refreshSeconds = refreshSeconds;
         this.now = now;
         this.query = query;
-        this.reading = reading;
+        this.barLoader = barLoader;
     }
 
     /**
@@ -60,12 +60,12 @@ public final class PageFrame {
 
     /** Asks the cluster on the first call. */
     StatusBar bar() {
-        StatusBar known = bar;
-        if (known == null) {
-            known = reading.get();
-            bar = known;
+        StatusBar cached = bar;
+        if (cached == null) {
+            cached = barLoader.get();
+            bar = cached;
         }
-        return known;
+        return cached;
     }
 
     public SignedInUser user() {
@@ -95,11 +95,11 @@ public final class PageFrame {
 
     /** The chosen vhost; empty for all. */
     public String vhost() {
-        return vhosts().contains(chosenVhost) ? chosenVhost : "";
+        return vhosts().contains(selectedVhost) ? selectedVhost : "";
     }
 
     public int every() {
-        return every;
+        return refreshSeconds;
     }
 
     public String answeredBy() {
@@ -146,7 +146,7 @@ public final class PageFrame {
     }
 
     /** The safety of those groups that the page shows. */
-    public List<QueueSafety> judged(List<QueueGroup> groups) {
+    public List<QueueSafety> assessSafety(List<QueueGroup> groups) {
         return groups.stream()
                 .filter(group -> shows(group.example().vhost()))
                 .map(group -> QueueSafety.of(group, cluster()))

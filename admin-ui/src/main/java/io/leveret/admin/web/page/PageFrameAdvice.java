@@ -23,32 +23,32 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ModelAttribute;
 
-/** Gives every page its {@link PageFrame}. The state of the cluster in the bar is cached for {@link #HEALTH_MILLIS}. */
+/** Gives every page its {@link PageFrame}. The state of the cluster in the bar is cached for {@link #HEALTH_CACHE_MILLIS}. */
 @ControllerAdvice(annotations = Page.class)
 class PageFrameAdvice implements ClusterCache {
     /** Each part of a page refreshes itself, and must not cause a request to the nodes every time. */
-    private static final long HEALTH_MILLIS = 4000;
+    private static final long HEALTH_CACHE_MILLIS = 4000;
 
     /** Not "vhost", which names the virtual host of an object in some addresses. */
-    private static final String VHOST = "shown";
+    private static final String VHOST_PARAMETER = "shown";
 
-    private static final String EVERY = "every";
+    private static final String REFRESH_PARAMETER = "every";
 
     private final BrokerQueries queries;
     private final QueueList queueList;
-    private final NodeMonitor watch;
+    private final NodeMonitor nodeMonitor;
     private final Clock clock;
-    private final AtomicReference<@Nullable VerdictCounts> counted = new AtomicReference<>();
-    private @Nullable Health last;
+    private final AtomicReference<@Nullable VerdictCounts> verdictCounts = new AtomicReference<>();
+    private @Nullable Health cachedHealth;
 
-    PageFrameAdvice(BrokerQueries queries, QueueList queueList, NodeMonitor watch, Clock clock) {
+    PageFrameAdvice(BrokerQueries queries, QueueList queueList, NodeMonitor nodeMonitor, Clock clock) {
         this.queries = queries;
         this.queueList = queueList;
-        this.watch = watch;
+        this.nodeMonitor = nodeMonitor;
         this.clock = clock;
     }
 
-    private record Health(long millis, OverviewView overview, ClusterState nodes, List<String> vhosts) {}
+    private record Health(long fetchedAtMillis, OverviewView overview, ClusterState nodes, List<String> vhosts) {}
 
     /** How many queues of each vhost have each verdict, and the lists that this was computed from. */
     private record VerdictCounts(
@@ -57,11 +57,11 @@ class PageFrameAdvice implements ClusterCache {
     /** A POST usually ends in a redirect, so the cluster is only asked then if the answer is a page. */
     @ModelAttribute("frame")
     PageFrame frame(HttpServletRequest request, SignedInUser user) {
-        String every = remembered(request, EVERY, "5");
+        String refreshSeconds = preference(request, REFRESH_PARAMETER, "5");
         PageFrame frame = new PageFrame(
                 user,
-                remembered(request, VHOST, ""),
-                every.matches("[0-9]{1,4}") ? Integer.parseInt(every) : 5,
+                preference(request, VHOST_PARAMETER, ""),
+                refreshSeconds.matches("[0-9]{1,4}") ? Integer.parseInt(refreshSeconds) : 5,
                 clock.instant(),
                 PageQuery.of(request),
                 () -> bar(user));
@@ -77,7 +77,7 @@ class PageFrameAdvice implements ClusterCache {
         return new PageFrame.StatusBar(
                 health.overview().clusterName(),
                 health.nodes(),
-                pill(health.nodes(), user),
+                healthPill(health.nodes(), user),
                 AlarmBanners.of(health.nodes()).stream()
                         .map(AlarmBanners.Banner::title)
                         .toList(),
@@ -87,44 +87,44 @@ class PageFrameAdvice implements ClusterCache {
     }
 
     /** Reads a choice from the request, and stores it in the session for the next pages. */
-    private static String remembered(HttpServletRequest request, String name, String otherwise) {
+    private static String preference(HttpServletRequest request, String name, String defaultValue) {
         HttpSession session = request.getSession();
-        boolean isChosen = request.getMethod().equals("GET") && request.getParameter("frame") != null;
-        String given = request.getParameter(name);
-        if (isChosen && given != null) {
-            session.setAttribute("frame." + name, given);
-            return given;
+        boolean isFrameForm = request.getMethod().equals("GET") && request.getParameter("frame") != null;
+        String value = request.getParameter(name);
+        if (isFrameForm && value != null) {
+            session.setAttribute("frame." + name, value);
+            return value;
         }
-        return session.getAttribute("frame." + name) instanceof String kept ? kept : otherwise;
+        return session.getAttribute("frame." + name) instanceof String saved ? saved : defaultValue;
     }
 
     /** Synchronised, so that a change clears the cache only after a running read has stored its result. */
     private synchronized Health health() {
-        Health known = last;
-        if (known != null && clock.millis() - known.millis() < HEALTH_MILLIS) {
-            return known;
+        Health cached = cachedHealth;
+        if (cached != null && clock.millis() - cached.fetchedAtMillis() < HEALTH_CACHE_MILLIS) {
+            return cached;
         }
         OverviewView overview = queries.get(ControlPath.of("overview").withoutStatistics(), OverviewView.class);
-        ClusterState nodes = watch.read();
+        ClusterState nodes = nodeMonitor.read();
         List<String> vhosts = queries.list(ControlPath.of("vhosts").withoutStatistics(), VhostView.class).stream()
                 .map(VhostView::name)
                 .toList();
         Health health = new Health(clock.millis(), overview, nodes, vhosts);
-        last = health;
+        cachedHealth = health;
         return health;
     }
 
     @Override
     public synchronized void clear() {
-        last = null;
+        cachedHealth = null;
     }
 
     @SuppressWarnings("ReferenceEquality") // the lists are compared by identity, which is cheap
     private Map<String, Map<Verdict, Long>> verdictsByVhost(ClusterState nodes) {
         List<QueueGroup> queues = queueList.groups();
-        VerdictCounts known = counted.get();
-        if (known == null || known.queues() != queues || known.nodes() != nodes) {
-            known = new VerdictCounts(
+        VerdictCounts cached = verdictCounts.get();
+        if (cached == null || cached.queues() != queues || cached.nodes() != nodes) {
+            cached = new VerdictCounts(
                     queues,
                     nodes,
                     queues.stream()
@@ -134,22 +134,22 @@ class PageFrameAdvice implements ClusterCache {
                                             queue ->
                                                     QueueSafety.of(queue, nodes).verdict(),
                                             Collectors.summingLong(QueueGroup::size)))));
-            counted.set(known);
+            verdictCounts.set(cached);
         }
-        return known.verdicts();
+        return cached.verdicts();
     }
 
-    private Pill pill(ClusterState nodes, SignedInUser user) {
+    private Pill healthPill(ClusterState nodes, SignedInUser user) {
         Pill summary = Verdicts.summary(
                 nodes,
                 verdictsByVhost(nodes).entrySet().stream()
                         .filter(vhost -> user.maySee(vhost.getKey()))
                         .flatMap(vhost -> vhost.getValue().entrySet().stream())
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Long::sum)));
-        int all = nodes.nodes().size();
+        int nodeCount = nodes.nodes().size();
         return new Pill(
                 summary.kind(),
-                (all - nodes.down().size()) + " of " + all + " nodes · " + summary.text(),
+                (nodeCount - nodes.down().size()) + " of " + nodeCount + " nodes · " + summary.text(),
                 "What is safe");
     }
 }

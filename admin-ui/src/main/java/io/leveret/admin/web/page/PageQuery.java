@@ -12,14 +12,14 @@ import java.util.stream.Collectors;
 /** The parameters of an address that say what its page shows: an object, a filter, an order, a span of time. */
 public record PageQuery(Map<String, String> parameters) {
     /** The session remembers these, so links and forms need not carry them on. */
-    private static final Set<String> REMEMBERED = Set.of("frame", "shown", "every", "columns");
+    private static final Set<String> SESSION_PARAMETERS = Set.of("frame", "shown", "every", "columns");
 
     /** The parameters of a POST belong to its form and are ignored. */
     public static PageQuery of(HttpServletRequest request) {
         Map<String, String> parameters = new LinkedHashMap<>();
         if (request.getMethod().equals("GET")) {
             request.getParameterMap().forEach((name, values) -> parameters.put(name, values[0]));
-            parameters.keySet().removeAll(REMEMBERED);
+            parameters.keySet().removeAll(SESSION_PARAMETERS);
         }
         return new PageQuery(Collections.unmodifiableMap(parameters));
     }
@@ -31,13 +31,13 @@ public record PageQuery(Map<String, String> parameters) {
 
     /** @param names separated by spaces */
     public Map<String, String> without(String names) {
-        Map<String, String> others = new LinkedHashMap<>(parameters);
-        List.of(names.split(" ", -1)).forEach(others::remove);
-        return others;
+        Map<String, String> remaining = new LinkedHashMap<>(parameters);
+        List.of(names.split(" ", -1)).forEach(remaining::remove);
+        return remaining;
     }
 
     /** Parameters as they stand after the question mark, without empty ones. */
-    public static String text(Map<String, String> parameters) {
+    public static String toQueryString(Map<String, String> parameters) {
         return parameters.entrySet().stream()
                 .filter(entry -> !entry.getValue().isEmpty())
                 .map(entry -> PercentEncoding.encode(entry.getKey()) + "=" + PercentEncoding.encode(entry.getValue()))

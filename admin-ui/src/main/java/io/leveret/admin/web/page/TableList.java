@@ -32,45 +32,46 @@ public record TableList<T>(
         Map<String, String> parameters,
         String defaultSort) {
 
-    static final int PAGE_SIZE = 100;
-    static final int PAGE_SIZE_MAX = 500;
-    private static final int NEAR = 3;
+    static final int DEFAULT_PAGE_SIZE = 100;
+    static final int MAX_PAGE_SIZE = 500;
+    private static final int ADJACENT_PAGE_LINKS = 3;
 
     /** The orders by column, and the filter. */
     public record Columns<T>(Map<String, Comparator<T>> sorts, String defaultSort, Filter<T> filter) {}
 
     /** Whether a row passes the text test of the name filter, and the other parameters. */
     public interface Filter<T> {
-        boolean passes(T row, Predicate<String> text, Map<String, String> parameters);
+        boolean matches(T row, Predicate<String> nameFilter, Map<String, String> parameters);
     }
 
     /** The requested page. The parameters of a POST belong to its form and are ignored. */
-    public static <T> TableList<T> of(List<T> all, Columns<T> columns, HttpServletRequest request) {
+    public static <T> TableList<T> of(List<T> allRows, Columns<T> columns, HttpServletRequest request) {
         Map<String, String> parameters = PageQuery.of(request).parameters();
         String error = "";
         List<T> matching;
         try {
-            Predicate<String> text =
+            Predicate<String> nameFilter =
                     textFilter(parameters.getOrDefault("name", ""), parameters.containsKey("use_regex"));
-            matching = filtered(all, columns.filter(), text, parameters);
-        } catch (IllegalArgumentException bad) {
-            error = bad instanceof PatternSyntaxException syntax
+            matching = applyFilter(allRows, columns.filter(), nameFilter, parameters);
+        } catch (IllegalArgumentException e) {
+            error = e instanceof PatternSyntaxException syntax
                     ? syntax.getDescription() + ", at character " + (syntax.getIndex() + 1)
-                    : String.valueOf(bad.getMessage());
-            matching = filtered(all, columns.filter(), candidate -> true, parameters);
+                    : String.valueOf(e.getMessage());
+            matching = applyFilter(allRows, columns.filter(), candidate -> true, parameters);
         }
         String sort = parameters.getOrDefault("sort", columns.defaultSort());
         Comparator<T> order = columns.sorts().get(sort);
         if (order != null) {
             matching.sort("desc".equals(parameters.get("dir")) ? order.reversed() : order);
         }
-        int pageSize = Math.min(PAGE_SIZE_MAX, Math.max(1, number(parameters.get("page_size"), PAGE_SIZE)));
+        int pageSize =
+                Math.min(MAX_PAGE_SIZE, Math.max(1, parseIntOrDefault(parameters.get("page_size"), DEFAULT_PAGE_SIZE)));
         int pages = Math.max(1, (matching.size() + pageSize - 1) / pageSize);
-        int page = Math.min(pages, Math.max(1, number(parameters.get("page"), 1)));
+        int page = Math.min(pages, Math.max(1, parseIntOrDefault(parameters.get("page"), 1)));
         int from = (page - 1) * pageSize;
         return new TableList<>(
                 List.copyOf(matching.subList(from, Math.min(matching.size(), from + pageSize))),
-                all.size(),
+                allRows.size(),
                 matching.size(),
                 page,
                 pageSize,
@@ -79,22 +80,22 @@ public record TableList<T>(
                 columns.defaultSort());
     }
 
-    private static <T> List<T> filtered(
-            List<T> all, Filter<T> filter, Predicate<String> text, Map<String, String> parameters) {
-        return all.stream()
-                .filter(row -> filter.passes(row, text, parameters))
+    private static <T> List<T> applyFilter(
+            List<T> allRows, Filter<T> filter, Predicate<String> nameFilter, Map<String, String> parameters) {
+        return allRows.stream()
+                .filter(row -> filter.matches(row, nameFilter, parameters))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
     /** A page that a node has filtered and cut. Its links have these parameters. */
-    public static <T> TableList<T> cutElsewhere(
+    public static <T> TableList<T> ofPage(
             List<T> rows, int total, int matching, int page, int pageSize, Map<String, String> parameters) {
         return new TableList<>(rows, total, matching, page, pageSize, "", parameters, "");
     }
 
     /** The same page with other rows. */
-    public <R> TableList<R> withRows(List<R> others) {
-        return new TableList<>(others, total, matching, page, pageSize, error, parameters, defaultSort);
+    public <R> TableList<R> withRows(List<R> newRows) {
+        return new TableList<>(newRows, total, matching, page, pageSize, error, parameters, defaultSort);
     }
 
     public int pages() {
@@ -102,20 +103,21 @@ public record TableList<T>(
     }
 
     /** {@code 48 queues, 1–12 shown} */
-    public String range(String one) {
+    public String range(String noun) {
         int from = (page - 1) * pageSize;
-        String shown = rows.isEmpty() || pages() == 1 ? "" : ", " + (from + 1) + "–" + (from + rows.size()) + " shown";
+        String visibleRange =
+                rows.isEmpty() || pages() == 1 ? "" : ", " + (from + 1) + "–" + (from + rows.size()) + " shown";
         return matching == total
-                ? Formats.count(total, one) + shown
-                : Formats.number(matching) + " of " + Formats.count(total, one) + shown;
+                ? Formats.count(total, noun) + visibleRange
+                : Formats.number(matching) + " of " + Formats.count(total, noun) + visibleRange;
     }
 
     public List<Integer> nearPages() {
-        List<Integer> near = new ArrayList<>();
-        for (int i = Math.max(1, page - NEAR); i <= Math.min(pages(), page + NEAR); i++) {
-            near.add(i);
+        List<Integer> pageNumbers = new ArrayList<>();
+        for (int i = Math.max(1, page - ADJACENT_PAGE_LINKS); i <= Math.min(pages(), page + ADJACENT_PAGE_LINKS); i++) {
+            pageNumbers.add(i);
         }
-        return near;
+        return pageNumbers;
     }
 
     public String pageLink(int number) {
@@ -124,14 +126,14 @@ public record TableList<T>(
 
     /** The link that sorts by a column, or reverses the order if the list is already sorted by it. */
     public String sortLink(String column) {
-        boolean isPresent = column.equals(sortColumn());
-        return link(Map.of("sort", column, "dir", isPresent && !isDescending() ? "desc" : "asc", "page", "1"));
+        boolean isCurrentSort = column.equals(sortColumn());
+        return link(Map.of("sort", column, "dir", isCurrentSort && !isDescending() ? "desc" : "asc", "page", "1"));
     }
 
     /** Like {@link #sortLink}, for numbers: the first click brings the largest to the top. */
     public String largestFirstLink(String column) {
-        boolean isPresent = column.equals(sortColumn());
-        return link(Map.of("sort", column, "dir", isPresent && isDescending() ? "asc" : "desc", "page", "1"));
+        boolean isCurrentSort = column.equals(sortColumn());
+        return link(Map.of("sort", column, "dir", isCurrentSort && isDescending() ? "asc" : "desc", "page", "1"));
     }
 
     /** The value of {@code aria-sort} for a column's heading; null when the list is not sorted by it. */
@@ -154,24 +156,24 @@ public record TableList<T>(
         return "desc".equals(parameters.get("dir"));
     }
 
-    private String link(Map<String, String> changed) {
-        Map<String, String> all = new LinkedHashMap<>(parameters);
-        all.putAll(changed);
-        return "?" + PageQuery.text(all);
+    private String link(Map<String, String> overrides) {
+        Map<String, String> merged = new LinkedHashMap<>(parameters);
+        merged.putAll(overrides);
+        return "?" + PageQuery.toQueryString(merged);
     }
 
-    private static Predicate<String> textFilter(String wanted, boolean isRegex) {
-        if (wanted.isEmpty()) {
+    private static Predicate<String> textFilter(String query, boolean isRegex) {
+        if (query.isEmpty()) {
             return candidate -> true;
         }
         if (isRegex) {
-            return new NameFilter(wanted);
+            return new NameFilter(query);
         }
-        return candidate -> candidate.contains(wanted);
+        return candidate -> candidate.contains(query);
     }
 
     /** The number in a parameter, or the other one if it has none. */
-    public static int number(@Nullable String text, int otherwise) {
-        return text != null && text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : otherwise;
+    public static int parseIntOrDefault(@Nullable String text, int defaultValue) {
+        return text != null && text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : defaultValue;
     }
 }

@@ -69,15 +69,15 @@ public final class Verdicts {
 
     /** "about 120 older messages only on rabbit1@localhost" */
     private static String absentMessages(List<QueueSafety> queues) {
-        long known = queues.stream()
+        long knownCount = queues.stream()
                 .mapToLong(queue -> Objects.requireNonNullElse(queue.messagesAbsent(), 0L) * queue.count())
                 .sum();
-        String nodes = String.join(" and ", Advice.disksNeeded(queues));
-        if (known == 0) {
+        String nodes = String.join(" and ", Advice.nodesWithMissingMessages(queues));
+        if (knownCount == 0) {
             return "an unknown number of older messages on " + nodes;
         }
         return (queues.stream().anyMatch(queue -> queue.messagesAbsent() == null) ? "at least " : "about ")
-                + Formats.count(known, "older message") + " only on " + nodes;
+                + Formats.count(knownCount, "older message") + " only on " + nodes;
     }
 
     /** The worst that is true of the cluster, given the number of queues with each verdict. */
@@ -108,6 +108,6 @@ public final class Verdicts {
         if (unsafe > 0) {
             return Pill.of("warn", Formats.count(unsafe, "queue") + " not safe");
         }
-        return Pill.of(cluster.isWell() ? "ok" : "warn", "no queue at risk");
+        return Pill.of(cluster.isHealthy() ? "ok" : "warn", "no queue at risk");
     }
 }

@@ -46,8 +46,8 @@ public final class ErrorMessages {
 
     private record Rule(Pattern pattern, String words) {}
 
-    private static Rule rule(String pattern, String words) {
-        return new Rule(Pattern.compile(pattern), words);
+    private static Rule rule(String pattern, String replacement) {
+        return new Rule(Pattern.compile(pattern), replacement);
     }
 
     /** A reason that is in words already stays as it is. */

@@ -14,8 +14,8 @@ public final class Formats {
     public static final String DEFAULT_EXCHANGE = "amq.default";
 
     private static final long KILO = 1000;
-    private static final String[] SIZES = {"B", "kB", "MB", "GB", "TB", "PB"};
-    private static final DateTimeFormatter WHOLE =
+    private static final String[] SIZE_UNITS = {"B", "kB", "MB", "GB", "TB", "PB"};
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private Formats() {}
@@ -26,8 +26,10 @@ public final class Formats {
             return UNKNOWN;
         }
         // A long list has thousands of small numbers, and the formatter is slow.
-        long whole = value.longValue();
-        return whole >= 0 && whole < 1_000 ? Long.toString(whole) : String.format(Locale.ROOT, "%,d", whole);
+        long longValue = value.longValue();
+        return longValue >= 0 && longValue < 1_000
+                ? Long.toString(longValue)
+                : String.format(Locale.ROOT, "%,d", longValue);
     }
 
     /** {@code 2.1 GB} */
@@ -37,13 +39,13 @@ public final class Formats {
         }
         double size = value.doubleValue();
         int unit = 0;
-        while (size >= KILO && unit < SIZES.length - 1) {
+        while (size >= KILO && unit < SIZE_UNITS.length - 1) {
             size /= KILO;
             unit++;
         }
         return unit == 0
                 ? number(value) + " B"
-                : String.format(Locale.ROOT, size < 10 ? "%.1f %s" : "%.0f %s", size, SIZES[unit]);
+                : String.format(Locale.ROOT, size < 10 ? "%.1f %s" : "%.0f %s", size, SIZE_UNITS[unit]);
     }
 
     /** Per second: {@code 3.2}, {@code 842} */
@@ -55,8 +57,8 @@ public final class Formats {
     }
 
     /** {@code 42 %}, rounded down, so that 100 % means complete. */
-    public static String percent(long part, long whole) {
-        return whole <= 0 ? UNKNOWN : (part * 100 / whole) + " %";
+    public static String percent(long part, long total) {
+        return total <= 0 ? UNKNOWN : (part * 100 / total) + " %";
     }
 
     /** {@code 41 d 3 h}, {@code 16 min}, {@code 12 s} */
@@ -76,12 +78,12 @@ public final class Formats {
 
     /** {@code 2026-03-12 09:14:03}, UTC */
     public static String time(Instant instant) {
-        return WHOLE.format(instant);
+        return TIMESTAMP_FORMAT.format(instant);
     }
 
     /** {@code 1 queue}, {@code 3 queues} */
-    public static String count(long number, String one) {
-        return number(number) + " " + (number == 1 ? one : one + "s");
+    public static String count(long number, String noun) {
+        return number(number) + " " + (number == 1 ? noun : noun + "s");
     }
 
     /** An exchange's name. The default exchange has none and gets a label. */

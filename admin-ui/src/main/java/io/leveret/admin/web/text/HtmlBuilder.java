@@ -9,32 +9,32 @@ import org.springframework.web.util.HtmlUtils;
  * attributes must be constants. One thread.
  */
 public final class HtmlBuilder {
-    private final StringBuilder written = new StringBuilder();
+    private final StringBuilder buffer = new StringBuilder();
     private final Deque<String> openTags = new ArrayDeque<>();
 
     /** @param attributes names and values in turn; one with an empty value is left out */
     public HtmlBuilder open(String tag, String... attributes) {
-        written.append('<').append(tag);
+        buffer.append('<').append(tag);
         for (int i = 0; i < attributes.length; i += 2) {
             if (!attributes[i + 1].isEmpty()) {
-                written.append(' ').append(attributes[i]).append("=\"");
+                buffer.append(' ').append(attributes[i]).append("=\"");
                 text(attributes[i + 1]);
-                written.append('"');
+                buffer.append('"');
             }
         }
-        written.append('>');
+        buffer.append('>');
         openTags.push(tag);
         return this;
     }
 
     /** Closes the innermost open element. */
     public HtmlBuilder close() {
-        written.append("</").append(openTags.pop()).append('>');
+        buffer.append("</").append(openTags.pop()).append('>');
         return this;
     }
 
     public HtmlBuilder text(String text) {
-        written.append(HtmlUtils.htmlEscape(text, "UTF-8"));
+        buffer.append(HtmlUtils.htmlEscape(text, "UTF-8"));
         return this;
     }
 
@@ -45,6 +45,6 @@ public final class HtmlBuilder {
 
     @Override
     public String toString() {
-        return written.toString();
+        return buffer.toString();
     }
 }

@@ -17,27 +17,27 @@ public final class Json {
     public static JsonNode parse(String text) {
         try {
             return MAPPER.readTree(text);
-        } catch (JacksonException notJson) {
+        } catch (JacksonException e) {
             return MAPPER.getNodeFactory().stringNode(text);
         }
     }
 
     /** The tree of a view. */
-    public static JsonNode tree(@Nullable Object view) {
+    public static JsonNode toTree(@Nullable Object view) {
         return MAPPER.valueToTree(view);
     }
 
     /** The view that a tree stands for. */
-    public static <T> T view(JsonNode tree, Class<T> type) {
+    public static <T> T fromTree(JsonNode tree, Class<T> type) {
         return MAPPER.treeToValue(tree, type);
     }
 
-    public static String text(@Nullable Object value) {
+    public static String serialize(@Nullable Object value) {
         return MAPPER.writeValueAsString(value);
     }
 
     /** The fields of an object, in order; empty for any other value. */
-    public static Map<String, Object> object(@Nullable String text) {
+    public static Map<String, Object> parseObject(@Nullable String text) {
         Map<String, Object> fields = new LinkedHashMap<>();
         if (text != null && !text.isBlank() && MAPPER.readValue(text, Object.class) instanceof Map<?, ?> map) {
             map.forEach((key, value) -> fields.put(String.valueOf(key), value));

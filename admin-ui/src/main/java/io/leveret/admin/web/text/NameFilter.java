@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  * may have a hundred thousand, so that the whole list has a time limit. One thread.
  */
 public final class NameFilter implements Predicate<String> {
-    static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    static final long TIME_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final BoundedPattern pattern;
     private final LongSupplier nanoTime;
@@ -30,7 +30,7 @@ public final class NameFilter implements Predicate<String> {
     /** @throws IllegalArgumentException when the time is over */
     @Override
     public boolean test(String name) {
-        if (nanoTime.getAsLong() - startNanos > NANOS_MAX) {
+        if (nanoTime.getAsLong() - startNanos > TIME_LIMIT_NANOS) {
             throw new IllegalArgumentException("the regular expression takes too long");
         }
         return pattern.isIn(name);

@@ -10,7 +10,7 @@ public final class Paths {
 
     /** A queue's page. */
     public static String queue(String vhost, String name) {
-        return object("queue", vhost, name);
+        return objectPath("queue", vhost, name);
     }
 
     /** The page that moves the messages of a queue. */
@@ -20,27 +20,27 @@ public final class Paths {
 
     /** An exchange's page. */
     public static String exchange(String vhost, String name) {
-        return object("exchange", vhost, name.isEmpty() ? Formats.DEFAULT_EXCHANGE : name);
+        return objectPath("exchange", vhost, name.isEmpty() ? Formats.DEFAULT_EXCHANGE : name);
     }
 
     /** A vhost's page. */
     public static String vhost(String name) {
-        return isSegment(name) ? "/vhosts/" + encode(name) : "/vhost?name=" + encode(name);
+        return isValidSegment(name) ? "/vhosts/" + encode(name) : "/vhost?name=" + encode(name);
     }
 
     /** Where a form leads that stands both in a list and on the page of a vhost. There it has the field {@code from}. */
-    public static String vhostIfAsked(Map<String, String> fields, String vhost, String list) {
-        return "vhost".equals(fields.get("from")) ? vhost(vhost) : list;
+    public static String returnPath(Map<String, String> fields, String vhost, String listPath) {
+        return "vhost".equals(fields.get("from")) ? vhost(vhost) : listPath;
     }
 
     /** A name that cannot be part of a path goes into the query. */
-    private static String object(String kind, String vhost, String name) {
-        return isSegment(vhost) && isSegment(name)
+    private static String objectPath(String kind, String vhost, String name) {
+        return isValidSegment(vhost) && isValidSegment(name)
                 ? "/" + kind + "s/" + encode(vhost) + "/" + encode(name)
                 : "/" + kind + "?vhost=" + encode(vhost) + "&name=" + encode(name);
     }
 
-    private static boolean isSegment(String name) {
+    private static boolean isValidSegment(String name) {
         return !name.isEmpty()
                 && !name.equals(".")
                 && !name.equals("..")

@@ -32,20 +32,20 @@ class JsonRequestFilterTest {
 
     @Test
     void aBodyWithinTheLimitIsRead() throws Exception {
-        assertThat(body(JsonRequestFilter.DEFINITIONS_BYTES_MAX, true).readAllBytes())
-                .hasSize(JsonRequestFilter.DEFINITIONS_BYTES_MAX);
+        assertThat(body(JsonRequestFilter.MAX_DEFINITIONS_BYTES, true).readAllBytes())
+                .hasSize(JsonRequestFilter.MAX_DEFINITIONS_BYTES);
     }
 
     @Test
     void aLargerBodyIsRefusedBeforeItIsRead() throws Exception {
-        assertThat(body(JsonRequestFilter.DEFINITIONS_BYTES_MAX + 1, true).readAllBytes())
+        assertThat(body(JsonRequestFilter.MAX_DEFINITIONS_BYTES + 1, true).readAllBytes())
                 .isEmpty();
         assertThat(response.getStatus()).isEqualTo(413);
     }
 
     @Test
     void aLargerBodyOfUnknownLengthIsReadUpToTheLimit() throws Exception {
-        InputStream body = body(JsonRequestFilter.DEFINITIONS_BYTES_MAX + 1, false);
+        InputStream body = body(JsonRequestFilter.MAX_DEFINITIONS_BYTES + 1, false);
         assertThatThrownBy(body::readAllBytes).isInstanceOf(IOException.class);
     }
 }

@@ -105,7 +105,7 @@ class OpenApiGeneratorTest extends AdminTest {
     void aSchemaHasTheFieldsOfItsAnswer() {
         JsonNode queue = description.at("/components/schemas/Queue/properties");
         assertThat(queue.propertyNames())
-                .containsAll(Json.tree(Samples.queues().get(0)).propertyNames());
+                .containsAll(Json.toTree(Samples.queues().get(0)).propertyNames());
         assertThat(queue.path("policy")).hasToString("{\"nullable\":true,\"type\":\"string\"}");
         assertThat(description.findValuesAsString("$ref"))
                 .allSatisfy(

@@ -23,13 +23,13 @@ class RabbitmqadminTest extends AdminTest {
     private record Run(int status, String out, String err) {}
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path script;
 
     @BeforeEach
     void download() throws IOException {
-        script = folder.resolve("rabbitmqadmin");
+        script = directory.resolve("rabbitmqadmin");
         try (InputStream in = URI.create("http://localhost:" + port + "/cli/rabbitmqadmin")
                 .toURL()
                 .openStream()) {
@@ -41,10 +41,10 @@ class RabbitmqadminTest extends AdminTest {
         List<String> command = new ArrayList<>(List.of("python3", script.toString(), "-P", Integer.toString(port)));
         command.addAll(List.of("-H", "localhost", "-u", "guest", "-p", "pw"));
         command.addAll(List.of(words));
-        Path out = folder.resolve("out");
-        Path err = folder.resolve("err");
+        Path out = directory.resolve("out");
+        Path err = directory.resolve("err");
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().put("HOME", folder.toString());
+        builder.environment().put("HOME", directory.toString());
         Process process =
                 builder.redirectOutput(out.toFile()).redirectError(err.toFile()).start();
         process.getOutputStream().close();
@@ -125,7 +125,7 @@ class RabbitmqadminTest extends AdminTest {
                                 false,
                                 "message_count",
                                 0))));
-        Path file = folder.resolve("payload");
+        Path file = directory.resolve("payload");
         assertThat(run("get", "queue=q", "payload_file=" + file).status()).isZero();
         assertThat(file).hasContent("hi");
     }

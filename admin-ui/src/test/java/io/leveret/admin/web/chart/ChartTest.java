@@ -14,7 +14,7 @@ class ChartTest {
     @ParameterizedTest
     @CsvSource({"0,1", "0.4,1", "7,8", "10,10", "11,15", "2785231,3000000", "999,1000"})
     void theAxisEndsAtARoundNumber(double max, double top) {
-        assertThat(Chart.roundedUp(max)).isEqualTo(top);
+        assertThat(Chart.roundUp(max)).isEqualTo(top);
     }
 
     @Test

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class FormPairsTest {
     private static String read(String text) {
-        return Json.text(FormPairs.of(Map.of("headers", text), "headers"));
+        return Json.serialize(FormPairs.of(Map.of("headers", text), "headers"));
     }
 
     @ParameterizedTest

@@ -64,7 +64,7 @@ class BarTest extends WithoutBrowserTest {
 
     @Test
     void theBarCountsOnlyQueuesThatTheUserMaySee() throws Exception {
-        ObjectNode hidden = ((ObjectNode) Json.tree(Samples.queues().get(2))).put("vhost", "v1");
+        ObjectNode hidden = ((ObjectNode) Json.toTree(Samples.queues().get(2))).put("vhost", "v1");
         NODE.shows("/queues", List.of(Samples.queues().get(2), hidden));
         assertThat(PageClient.loggedIn(port, "guest").get("/exchanges").body()).contains("2 queues not safe");
         assertThat(PageClient.loggedIn(port, "mgt").get("/exchanges").body()).contains("1 queue not safe");

@@ -153,7 +153,7 @@ class BrowserTest extends AdminTest {
     void theRatesStayInViewBesideALongNameAndUnsynchronisedMirrors() {
         List<ReplicaView> replicas =
                 List.of(Samples.leader(Samples.N1), Samples.inSync(Samples.N2), Samples.inSync(Samples.N3));
-        ObjectNode queue = (ObjectNode) Json.tree(Samples.queue(
+        ObjectNode queue = (ObjectNode) Json.toTree(Samples.queue(
                 "billing.invoices.europe-west.customer-notifications.retry.30s",
                 1_234_567,
                 replicas,

@@ -56,8 +56,8 @@ class ListsAndChartsTest extends AdminTest {
     }
 
     private static ObjectNode channel(String connection, double rate) {
-        return ((ObjectNode) Json.tree(Samples.channel(connection, "guest")))
-                .set("message_stats", Json.tree(Map.of("publish", 1, "publish_details", new Rate(rate))));
+        return ((ObjectNode) Json.toTree(Samples.channel(connection, "guest")))
+                .set("message_stats", Json.toTree(Map.of("publish", 1, "publish_details", new Rate(rate))));
     }
 
     @Test
@@ -100,7 +100,7 @@ class ListsAndChartsTest extends AdminTest {
     @ParameterizedTest
     @CsvSource({"2,0.416,42 %", "0,0,–"})
     void aQueueShowsItsConsumerCapacity(int consumers, double capacity, String shown) throws Exception {
-        ObjectNode queue = (ObjectNode) Json.tree(Samples.queues().get(2));
+        ObjectNode queue = (ObjectNode) Json.toTree(Samples.queues().get(2));
         NODE.shows("/queues/%2F/plain", queue.put("consumers", consumers).put("consumer_capacity", capacity));
 
         assertThat(page("/queues/%2F/plain")).contains(">capacity " + shown);

@@ -94,7 +94,7 @@ class QuestionsTest extends WithoutBrowserTest {
     }
 
     @Test
-    void aDeletedPolicyIsRestoredFromTheHistoryButOverwritesNothingUnasked() throws Exception {
+    void aDeletedPolicyIsRestoredFromTheHistoryButOverwritesNothingUnprompted() throws Exception {
         assertThat(page(click("/policies?in=/&delete=ttl&confirmed=yes"))).contains("is deleted.", ">Undo<");
         assertThat(get("/policies?in=/&edit=ttl").body())
                 .contains("There is no policy “ttl” in the virtual host /", "UTC by guest.");
@@ -131,7 +131,7 @@ class QuestionsTest extends WithoutBrowserTest {
         "dead_letters_lost, lose dead letters of 2 queues",
         "alternates_lost, lose unroutable messages of 2 exchanges"
     })
-    void aHarmfulPolicyIsNeitherSavedNorRestoredUnasked(String harm, String cost) throws Exception {
+    void aHarmfulPolicyIsNeitherSavedNorRestoredUnprompted(String harm, String cost) throws Exception {
         previewFinds(harm, 2);
         assertThat(click(POLICY + "&do=save").body()).contains("Save, " + cost).doesNotContain("pill ok\">No queue");
         assertThat(click("/policies?in=/&restore=p&version=%7B%7D").body()).contains("Restore policy, " + cost);
@@ -153,7 +153,7 @@ class QuestionsTest extends WithoutBrowserTest {
     }
 
     @Test
-    void aPolicyWithoutAPreviewIsNotSavedUnasked() throws Exception {
+    void aPolicyWithoutAPreviewIsNotSavedUnprompted() throws Exception {
         NODE.on("POST /policies/preview", request -> FakeNode.refused(404, "Object Not Found", "Not Found"));
         String question = click(POLICY + "&do=save").body();
         assertThat(question).contains("Save without a preview");

@@ -14,7 +14,7 @@ class NameFilterTest {
     void aListHasATimeLimit() {
         NameFilter filter = new NameFilter("^a", nanos::get);
         assertThat(filter.test("ab")).isTrue();
-        nanos.addAndGet(NameFilter.NANOS_MAX);
+        nanos.addAndGet(NameFilter.TIME_LIMIT_NANOS);
         assertThat(filter.test("ba")).isFalse();
         nanos.addAndGet(1);
         assertThatThrownBy(() -> filter.test("ab"))

@@ -12,22 +12,22 @@ public interface ChannelListener {
      *
      * @return null if no room for its body has come: the connection is not read, and this is asked again
      */
-    default @Nullable BodySink receive(Delivery delivery, byte[] properties) {
+    default @Nullable BodySink onDelivery(Delivery delivery, byte[] properties) {
         return BodySink.DISCARD;
     }
 
     /** A delivery that this node cannot take. It stays unacknowledged. */
-    default void skipped(long tag, String reason) {}
+    default void onDeliverySkipped(long tag, String reason) {}
 
     /** A basic.ack, basic.nack, basic.return or basic.cancel. */
-    default void told(Method method) {}
+    default void onNotification(Method method) {}
 
     /** The broker accepts no publishes now (true), or accepts them again. */
-    default void blocked(boolean isBlocked) {}
+    default void onBlockedChanged(boolean isBlocked) {}
 
     /** All publishes so far are written to the socket. On the thread that writes. */
-    default void sent() {}
+    default void onPublishesWritten() {}
 
     /** Not called after {@link ClientChannel#close}. Any thread. */
-    default void ended(ClientException reason) {}
+    default void onChannelClosed(ClientException reason) {}
 }

@@ -6,20 +6,20 @@ import java.io.IOException;
 interface ChannelTransport {
     @FunctionalInterface
     interface WriteTask {
-        void to(FrameSocket socket) throws IOException;
+        void writeTo(FrameSocket socket) throws IOException;
     }
 
     /** Writes in the order of the calls, without blocking. A failure ends the connection. */
-    void writeLater(WriteTask write);
+    void enqueueWrite(WriteTask task);
 
-    int frameMax();
+    int maxFrame();
 
     /** Whether the broker has stopped reading because of an alarm. */
     boolean isBlocked();
 
     /** When the connection ends, what the broker has not read is discarded. */
-    void resetAtEnd();
+    void resetOnClose();
 
     /** Frees the number of a channel that both sides have closed. */
-    void forget(int number, ClientChannel channel);
+    void releaseChannel(int number, ClientChannel channel);
 }

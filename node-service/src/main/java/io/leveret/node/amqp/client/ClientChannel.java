@@ -24,34 +24,34 @@ import org.jspecify.annotations.Nullable;
 
 /** A channel to another broker. Any thread. */
 public final class ClientChannel implements AutoCloseable {
-    private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(60);
-    private static final Duration CLOSED_WITHIN = Duration.ofSeconds(10);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     /** The class id, the weight and the body size. */
-    private static final int BEFORE_PROPERTIES = 12;
+    private static final int HEADER_PREFIX_BYTES = 12;
 
-    private static final int REPLICATION_BYTES_MAX = 128 << 20;
+    private static final int MAX_REPLICATION_RESPONSE_BYTES = 128 << 20;
 
     private final ChannelTransport connection;
     private final int number;
     private final ChannelListener listener;
     private final IncomingContent content;
     /** The broker answers in the order of the requests. Guarded by this, like {@link #failure}. */
-    private final Queue<CompletableFuture<Method>> asked = new ArrayDeque<>();
+    private final Queue<CompletableFuture<Method>> pendingRequests = new ArrayDeque<>();
 
-    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> closeFuture = new CompletableFuture<>();
     private @Nullable ClientException failure;
-    private final AtomicLong unsent = new AtomicLong();
+    private final AtomicLong unsentBytes = new AtomicLong();
     private volatile boolean isAbandoned;
 
     /** The parts of a replication answer so far. The reader's thread. */
-    private @Nullable ByteArrayOutputStream joined;
+    private @Nullable ByteArrayOutputStream partialResponse;
 
-    ClientChannel(ChannelTransport connection, int number, ChannelListener listener, int messageBytesMax) {
+    ClientChannel(ChannelTransport connection, int number, ChannelListener listener, int maxMessageBytes) {
         this.connection = connection;
         this.number = number;
         this.listener = listener;
-        this.content = new IncomingContent(listener, messageBytesMax);
+        this.content = new IncomingContent(listener, maxMessageBytes);
     }
 
     IncomingContent content() {
@@ -63,74 +63,74 @@ public final class ClientChannel implements AutoCloseable {
     }
 
     /** Sends a request without blocking. The stage fails with a {@link ClientException}. */
-    public synchronized CompletableFuture<Method> ask(Method request) {
+    public synchronized CompletableFuture<Method> sendRequest(Method request) {
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
         }
         try {
-            later(request);
+            enqueue(request);
         } catch (FieldTableException | IllegalArgumentException e) {
             return CompletableFuture.failedFuture(new ClientException(String.valueOf(e.getMessage())));
         }
-        CompletableFuture<Method> answer = new CompletableFuture<>();
-        asked.add(answer);
-        return answer;
+        CompletableFuture<Method> response = new CompletableFuture<>();
+        pendingRequests.add(response);
+        return response;
     }
 
     /** Sends the request of a replication link, and waits for its answer. */
     public byte[] replicate(byte[] request) throws ClientException {
-        List<ReplicationMethod> parts = ReplicationMethod.partsOf(request);
-        parts.subList(0, parts.size() - 1).forEach(this::later);
-        if (call(parts.get(parts.size() - 1)) instanceof ReplicationMethod whole) {
-            return whole.bytes();
+        List<ReplicationMethod> fragments = ReplicationMethod.split(request);
+        fragments.subList(0, fragments.size() - 1).forEach(this::enqueue);
+        if (call(fragments.get(fragments.size() - 1)) instanceof ReplicationMethod response) {
+            return response.bytes();
         }
         throw new ClientException("unexpected response from the remote broker to a replication request");
     }
 
     /** Sends a request, and waits for its answer. */
     public Method call(Method request) throws ClientException {
-        return answer(ask(request));
+        return awaitResponse(sendRequest(request));
     }
 
-    /** Waits for the result of {@link #ask}. The channel is closed if there is none. */
-    public Method answer(CompletableFuture<Method> request) throws ClientException {
+    /** Waits for the result of {@link #sendRequest}. The channel is closed if there is none. */
+    public Method awaitResponse(CompletableFuture<Method> request) throws ClientException {
         try {
-            return await(request, ANSWERED_WITHIN);
+            return await(request, RESPONSE_TIMEOUT);
         } catch (ClientException e) {
             if (!request.isDone()) {
-                beginClose();
+                initiateClose();
             }
             throw e;
         }
     }
 
-    static <T> T await(CompletableFuture<T> result, Duration within) throws ClientException {
+    static <T> T await(CompletableFuture<T> result, Duration timeout) throws ClientException {
         try {
-            return result.get(within.toMillis(), TimeUnit.MILLISECONDS);
+            return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof ClientException known ? known : new ClientException(e.toString());
+            throw e.getCause() instanceof ClientException clientError ? clientError : new ClientException(e.toString());
         } catch (TimeoutException e) {
-            throw new ClientException(Causes.timedOut("request to the remote broker", within));
+            throw new ClientException(Causes.timedOut("request to the remote broker", timeout));
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             throw new ClientException("this node is stopping");
         }
     }
 
-    private void later(Method method) {
-        byte[] frame = FrameSocket.frame(number, method);
-        connection.writeLater(socket -> socket.write(frame));
+    private void enqueue(Method method) {
+        byte[] frame = FrameSocket.encodeMethod(number, method);
+        connection.enqueueWrite(socket -> socket.write(frame));
     }
 
     public synchronized void acknowledge(long tag, boolean isMultiple) {
         if (failure == null) {
-            later(new BasicMethod.Ack(tag, isMultiple));
+            enqueue(new BasicMethod.Ack(tag, isMultiple));
         }
     }
 
     /** The largest properties that fit into a frame of this connection. */
-    public int propertyBytesMax() {
-        return FrameEncoder.payloadBytesMax(connection.frameMax()) - BEFORE_PROPERTIES;
+    public int maxPropertyBytes() {
+        return FrameEncoder.maxPayloadBytes(connection.maxFrame()) - HEADER_PREFIX_BYTES;
     }
 
     /** Publishes as mandatory, without blocking: the caller bounds {@link #unsentBytes}. Does nothing on a closed channel. */
@@ -139,102 +139,103 @@ public final class ClientChannel implements AutoCloseable {
             return;
         }
         Method method = new BasicMethod.Publish(message.exchange(), message.routingKey(), true, false);
-        unsent.addAndGet(message.memoryBytes());
-        connection.writeLater(socket -> {
+        unsentBytes.addAndGet(message.memoryBytes());
+        connection.enqueueWrite(socket -> {
             if (!isAbandoned) {
-                socket.write(number, method, message, connection.frameMax());
+                socket.write(number, method, message, connection.maxFrame());
             }
-            if (unsent.addAndGet(-message.memoryBytes()) == 0) {
-                listener.sent();
+            if (unsentBytes.addAndGet(-message.memoryBytes()) == 0) {
+                listener.onPublishesWritten();
             }
         });
     }
 
     /** The size of the publishes that are not written to the socket yet. */
     public long unsentBytes() {
-        return unsent.get();
+        return unsentBytes.get();
     }
 
     /** Closes the channel, and withdraws its publishes as far as possible, because their source will deliver them again. */
     public void abandon() {
         isAbandoned = true;
         if (connection.isBlocked()) {
-            connection.resetAtEnd();
-            beginClose();
+            connection.resetOnClose();
+            initiateClose();
         } else {
             close();
         }
     }
 
-    void blocked(boolean isBlocked) {
-        listener.blocked(isBlocked);
+    void onBlockedChanged(boolean isBlocked) {
+        listener.onBlockedChanged(isBlocked);
     }
 
     void onMethod(Method method) {
         if (method instanceof ChannelMethod.Close close) {
-            closedByBroker(new ClientException(close.replyText(), close.replyCode()));
+            onClosedByBroker(new ClientException(close.replyText(), close.replyCode()));
         } else if (method instanceof ChannelMethod.CloseOk) {
-            connection.forget(number, this);
-            closed.complete(true);
+            connection.releaseChannel(number, this);
+            closeFuture.complete(true);
         } else if (isOpen()) {
-            onOpenChannel(method);
+            dispatchWhileOpen(method);
         }
     }
 
-    private void closedByBroker(ClientException reason) {
+    private void onClosedByBroker(ClientException reason) {
         boolean wasOpen;
         synchronized (this) {
-            later(new ChannelMethod.CloseOk());
+            enqueue(new ChannelMethod.CloseOk());
             wasOpen = fail(reason);
         }
         // If both sides close at once, the broker's close-ok is still to come.
         if (wasOpen) {
-            connection.forget(number, this);
-            closed.complete(true);
-            listener.ended(reason);
+            connection.releaseChannel(number, this);
+            closeFuture.complete(true);
+            listener.onChannelClosed(reason);
         }
     }
 
-    private void onOpenChannel(Method method) {
+    private void dispatchWhileOpen(Method method) {
         if (method instanceof BasicMethod.Deliver delivery) {
             content.expect(delivery);
         } else if (method instanceof ChannelMethod.Flow flow) {
-            later(new ChannelMethod.FlowOk(flow.isActive()));
-            listener.blocked(!flow.isActive());
+            enqueue(new ChannelMethod.FlowOk(flow.isActive()));
+            listener.onBlockedChanged(!flow.isActive());
         } else if (method instanceof BasicMethod.Ack
                 || method instanceof BasicMethod.Nack
                 || method instanceof BasicMethod.Return
                 || method instanceof BasicMethod.Cancel) {
-            listener.told(method);
-        } else if (method instanceof ReplicationMethod part) {
-            join(part);
+            listener.onNotification(method);
+        } else if (method instanceof ReplicationMethod fragment) {
+            appendFragment(fragment);
         } else {
-            answered(method);
+            completeRequest(method);
         }
     }
 
-    private void join(ReplicationMethod part) {
-        ByteArrayOutputStream begun = joined == null ? new ByteArrayOutputStream() : joined;
-        joined = null;
-        if (begun.size() + part.bytes().length > REPLICATION_BYTES_MAX) {
-            end(new ClientException("replication response exceeds the limit of " + REPLICATION_BYTES_MAX + " bytes"));
+    private void appendFragment(ReplicationMethod fragment) {
+        ByteArrayOutputStream buffer = partialResponse == null ? new ByteArrayOutputStream() : partialResponse;
+        partialResponse = null;
+        if (buffer.size() + fragment.bytes().length > MAX_REPLICATION_RESPONSE_BYTES) {
+            terminate(new ClientException(
+                    "replication response exceeds the limit of " + MAX_REPLICATION_RESPONSE_BYTES + " bytes"));
             return;
         }
-        begun.writeBytes(part.bytes());
-        if (part.isLast()) {
-            answered(new ReplicationMethod(true, begun.toByteArray()));
+        buffer.writeBytes(fragment.bytes());
+        if (fragment.isLast()) {
+            completeRequest(new ReplicationMethod(true, buffer.toByteArray()));
         } else {
-            joined = begun;
+            partialResponse = buffer;
         }
     }
 
-    private void answered(Method method) {
-        CompletableFuture<Method> answer;
+    private void completeRequest(Method method) {
+        CompletableFuture<Method> response;
         synchronized (this) {
-            answer = asked.poll();
+            response = pendingRequests.poll();
         }
-        if (answer != null) {
-            answer.complete(method);
+        if (response != null) {
+            response.complete(method);
         }
     }
 
@@ -244,30 +245,31 @@ public final class ClientChannel implements AutoCloseable {
             return false;
         }
         failure = reason;
-        asked.forEach(each -> each.completeExceptionally(reason));
-        asked.clear();
+        pendingRequests.forEach(future -> future.completeExceptionally(reason));
+        pendingRequests.clear();
         return true;
     }
 
     /** The connection has ended. */
-    void end(ClientException reason) {
-        closed.complete(true);
+    void terminate(ClientException reason) {
+        closeFuture.complete(true);
         if (fail(reason)) {
-            listener.ended(reason);
+            listener.onChannelClosed(reason);
         }
     }
 
-    private synchronized void beginClose() {
+    private synchronized void initiateClose() {
         if (fail(new ClientException("the channel is closed"))) {
-            later(new ChannelMethod.Close(ReplyCode.SUCCESS.code(), "OK", 0, 0));
+            enqueue(new ChannelMethod.Close(ReplyCode.SUCCESS.code(), "OK", 0, 0));
         }
     }
 
     /** Waits until the broker has requeued the unacknowledged messages, but not for long. */
     @Override
     public void close() {
-        beginClose();
-        closed.completeOnTimeout(false, CLOSED_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
+        initiateClose();
+        closeFuture
+                .completeOnTimeout(false, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 }

@@ -33,27 +33,27 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClientConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
-    private static final Duration CLOSED_WITHIN = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final FrameSocket socket;
-    private final Handshake.NegotiatedSettings agreed;
-    private final int messageBytesMax;
+    private final Handshake.NegotiatedSettings negotiated;
+    private final int maxMessageBytes;
     private final NodeClock clock;
-    private final BlockingThread reader = new BlockingThread("bridge-reader", this::broken);
-    private final BlockingThread writer = new BlockingThread("bridge-writer", this::broken);
+    private final BlockingThread reader = new BlockingThread("bridge-reader", this::onUnexpectedError);
+    private final BlockingThread writer = new BlockingThread("bridge-writer", this::onUnexpectedError);
     private final Map<Integer, ClientChannel> channels = new ConcurrentHashMap<>();
-    private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
-    private final ChannelTransport carrier = new ConnectionTransport();
-    private final AtomicBoolean isBeating = new AtomicBoolean();
+    private final CompletableFuture<ClientException> closeReason = new CompletableFuture<>();
+    private final ChannelTransport transport = new ConnectionTransport();
+    private final AtomicBoolean isHeartbeatPending = new AtomicBoolean();
     private volatile boolean isBlocked;
     /** The channel whose content header was the last frame. The reader's thread. */
-    private @Nullable ClientChannel admitting;
+    private @Nullable ClientChannel channelAwaitingAdmission;
 
     private ClientConnection(
-            FrameSocket socket, Handshake.NegotiatedSettings agreed, int messageBytesMax, NodeClock clock) {
+            FrameSocket socket, Handshake.NegotiatedSettings negotiated, int maxMessageBytes, NodeClock clock) {
         this.socket = socket;
-        this.agreed = agreed;
-        this.messageBytesMax = messageBytesMax;
+        this.negotiated = negotiated;
+        this.maxMessageBytes = maxMessageBytes;
         this.clock = clock;
     }
 
@@ -61,17 +61,17 @@ public final class ClientConnection implements AutoCloseable {
      * Connects and logs in. Blocks.
      *
      * @param name what the other broker shows as the name of the connection
-     * @param messageBytesMax a larger delivery is not read into memory
+     * @param maxMessageBytes a larger delivery is not read into memory
      */
-    public static ClientConnection open(ClientSettings settings, String name, int messageBytesMax, NodeClock clock)
+    public static ClientConnection open(ClientSettings settings, String name, int maxMessageBytes, NodeClock clock)
             throws ClientException {
         try {
             FrameSocket socket = FrameSocket.connect(settings);
             ClientConnection connection = null;
             try {
-                Handshake.NegotiatedSettings agreed = new Handshake(socket, settings).perform(name);
-                connection = new ClientConnection(socket, agreed, messageBytesMax, clock);
-                connection.reader.execute(connection::read);
+                Handshake.NegotiatedSettings negotiated = new Handshake(socket, settings).perform(name);
+                connection = new ClientConnection(socket, negotiated, maxMessageBytes, clock);
+                connection.reader.execute(connection::readLoop);
                 return connection;
             } finally {
                 if (connection == null) {
@@ -93,11 +93,11 @@ public final class ClientConnection implements AutoCloseable {
 
     /** The name that the broker gives itself; empty when it gives none. */
     public String clusterName() {
-        return agreed.clusterName();
+        return negotiated.clusterName();
     }
 
-    public int channelMax() {
-        return agreed.channelMax();
+    public int maxChannel() {
+        return negotiated.channelMax();
     }
 
     public int localPort() {
@@ -105,39 +105,40 @@ public final class ClientConnection implements AutoCloseable {
     }
 
     public boolean isOpen() {
-        return !ended.isDone();
+        return !closeReason.isDone();
     }
 
     /** Blocks. */
     public ClientChannel openChannel(ChannelListener listener) throws ClientException {
-        for (int number = 1; number <= agreed.channelMax(); number++) {
+        for (int number = 1; number <= negotiated.channelMax(); number++) {
             if (channels.containsKey(number)) {
                 continue;
             }
-            ClientChannel channel = new ClientChannel(carrier, number, listener, messageBytesMax);
+            ClientChannel channel = new ClientChannel(transport, number, listener, maxMessageBytes);
             if (channels.putIfAbsent(number, channel) == null) {
-                if (ended.isDone()) {
-                    channel.end(ended.join());
+                if (closeReason.isDone()) {
+                    channel.terminate(closeReason.join());
                 }
                 channel.call(new ChannelMethod.Open());
                 return channel;
             }
         }
-        throw new ClientException("the remote broker's channel_max allows only " + agreed.channelMax() + " channels");
+        throw new ClientException(
+                "the remote broker's channel_max allows only " + negotiated.channelMax() + " channels");
     }
 
     private final class ConnectionTransport implements ChannelTransport {
-        private void write(WriteTask write) {
+        private void write(WriteTask task) {
             try {
-                write.to(socket);
+                task.writeTo(socket);
             } catch (IOException e) {
-                end("connection lost: " + Causes.describe(e));
+                terminate("connection lost: " + Causes.describe(e));
             }
         }
 
         @Override
-        public void writeLater(WriteTask write) {
-            writer.execute(() -> write(write));
+        public void enqueueWrite(WriteTask task) {
+            writer.execute(() -> write(task));
         }
 
         @Override
@@ -146,50 +147,52 @@ public final class ClientConnection implements AutoCloseable {
         }
 
         @Override
-        public void resetAtEnd() {
-            write(FrameSocket::resetAtClose);
+        public void resetOnClose() {
+            write(FrameSocket::resetOnClose);
         }
 
         @Override
-        public int frameMax() {
-            return agreed.frameMax();
+        public int maxFrame() {
+            return negotiated.frameMax();
         }
 
         @Override
-        public void forget(int number, ClientChannel channel) {
+        public void releaseChannel(int number, ClientChannel channel) {
             channels.remove(number, channel);
         }
     }
 
-    private void read() {
-        FrameDecoder decoder = new FrameDecoder(new FrameHandler(), FrameSocket.INCOMING_FRAME_BYTES_MAX);
-        long interval = TimeUnit.SECONDS.toNanos(agreed.heartbeatSeconds());
-        long heard = clock.nanoTime();
-        long beaten = heard;
+    private void readLoop() {
+        FrameDecoder decoder = new FrameDecoder(new FrameHandler(), FrameSocket.MAX_INCOMING_FRAME_BYTES);
+        long intervalNanos = TimeUnit.SECONDS.toNanos(negotiated.heartbeatSeconds());
+        long lastReadNanos = clock.nanoTime();
+        long lastHeartbeatNanos = lastReadNanos;
         try {
-            socket.readTimeout((int) TimeUnit.NANOSECONDS.toMillis(interval / 4));
+            socket.setReadTimeout((int) TimeUnit.NANOSECONDS.toMillis(intervalNanos / 4));
             while (isOpen()) {
-                boolean hasHeard = readSome(decoder);
+                boolean hasRead = tryRead(decoder);
                 long now = clock.nanoTime();
-                heard = hasHeard ? now : heard;
-                if (interval > 0 && now - heard > 2 * interval) {
-                    end("missed heartbeats from the remote broker for " + 2 * agreed.heartbeatSeconds() + " seconds");
-                } else if (interval > 0 && now - beaten >= interval / 2) {
-                    beaten = now;
-                    beat();
+                lastReadNanos = hasRead ? now : lastReadNanos;
+                if (intervalNanos > 0 && now - lastReadNanos > 2 * intervalNanos) {
+                    terminate("missed heartbeats from the remote broker for " + 2 * negotiated.heartbeatSeconds()
+                            + " seconds");
+                } else if (intervalNanos > 0 && now - lastHeartbeatNanos >= intervalNanos / 2) {
+                    lastHeartbeatNanos = now;
+                    sendHeartbeat();
                 }
             }
         } catch (IOException | AmqpException e) {
-            end("connection lost: " + Causes.describe(e));
+            terminate("connection lost: " + Causes.describe(e));
         }
     }
 
     /** @return false if the broker was silent */
-    private boolean readSome(FrameDecoder decoder) throws IOException {
-        if (admitting != null && !admitting.content().admit()) {
+    private boolean tryRead(FrameDecoder decoder) throws IOException {
+        if (channelAwaitingAdmission != null
+                && !channelAwaitingAdmission.content().admit()) {
             return true;
         }
-        admitting = null;
+        channelAwaitingAdmission = null;
         try {
             socket.decodeNext(decoder);
             return true;
@@ -198,11 +201,11 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    private void beat() {
-        if (isBeating.compareAndSet(false, true)) {
-            carrier.writeLater(open -> {
-                open.write(FrameSocket.heartbeat());
-                isBeating.set(false);
+    private void sendHeartbeat() {
+        if (isHeartbeatPending.compareAndSet(false, true)) {
+            transport.enqueueWrite(frameSocket -> {
+                frameSocket.write(FrameSocket.encodeHeartbeat());
+                isHeartbeatPending.set(false);
             });
         }
     }
@@ -211,52 +214,53 @@ public final class ClientConnection implements AutoCloseable {
         @Override
         public void onMethod(int number, Method method) {
             if (number != 0) {
-                on(number, channel -> channel.onMethod(method));
+                withChannel(number, channel -> channel.onMethod(method));
             } else if (method instanceof ConnectionMethod.Close close) {
                 ClientException reason = new ClientException(close.replyText());
-                carrier.writeLater(open -> open.write(FrameSocket.frame(0, new ConnectionMethod.CloseOk())));
-                channels.values().forEach(each -> each.end(reason));
-                carrier.writeLater(open -> end(close.replyText()));
+                transport.enqueueWrite(
+                        frameSocket -> frameSocket.write(FrameSocket.encodeMethod(0, new ConnectionMethod.CloseOk())));
+                channels.values().forEach(channel -> channel.terminate(reason));
+                transport.enqueueWrite(frameSocket -> terminate(close.replyText()));
             } else if (method instanceof ConnectionMethod.CloseOk) {
-                end("the connection is closed");
+                terminate("the connection is closed");
             } else if (method instanceof ConnectionMethod.Blocked || method instanceof ConnectionMethod.Unblocked) {
                 isBlocked = method instanceof ConnectionMethod.Blocked;
-                channels.values().forEach(each -> each.blocked(isBlocked));
+                channels.values().forEach(channel -> channel.onBlockedChanged(isBlocked));
             }
         }
 
         @Override
         public void onHeader(int number, int classId, long bodySize, byte[] properties) {
-            on(number, channel -> {
-                channel.content().header(bodySize, properties);
-                admitting = channel;
+            withChannel(number, channel -> {
+                channel.content().onHeader(bodySize, properties);
+                channelAwaitingAdmission = channel;
             });
         }
 
         @Override
         public void onBody(int number, ByteBuf in, int start, int length) {
-            on(number, channel -> channel.content().body(in, start, length));
+            withChannel(number, channel -> channel.content().onBody(in, start, length));
         }
 
-        private void on(int number, Consumer<ClientChannel> frame) {
+        private void withChannel(int number, Consumer<ClientChannel> action) {
             ClientChannel channel = channels.get(number);
             if (channel != null) {
-                frame.accept(channel);
+                action.accept(channel);
             }
         }
     }
 
-    private void broken(Throwable cause) {
+    private void onUnexpectedError(Throwable cause) {
         LOG.error("unexpected error on a connection to a remote broker", cause);
-        end(FaultIsolation.reason(cause));
+        terminate(FaultIsolation.describe(cause));
     }
 
-    private void end(String reason) {
+    private void terminate(String reason) {
         ClientException failure = new ClientException(reason);
-        if (ended.complete(failure)) {
+        if (closeReason.complete(failure)) {
             reader.close();
             writer.close();
-            channels.values().forEach(each -> each.end(failure));
+            channels.values().forEach(channel -> channel.terminate(failure));
             socket.close();
         }
     }
@@ -265,11 +269,11 @@ public final class ClientConnection implements AutoCloseable {
     @Override
     public void close() {
         Method close = new ConnectionMethod.Close(ReplyCode.SUCCESS.code(), "OK", 0, 0);
-        carrier.writeLater(open -> open.write(FrameSocket.frame(0, close)));
+        transport.enqueueWrite(frameSocket -> frameSocket.write(FrameSocket.encodeMethod(0, close)));
         try {
-            ClientChannel.await(ended, CLOSED_WITHIN);
+            ClientChannel.await(closeReason, CLOSE_TIMEOUT);
         } catch (ClientException e) {
-            end(e.reason());
+            terminate(e.reason());
         }
     }
 }

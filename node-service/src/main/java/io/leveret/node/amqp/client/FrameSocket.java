@@ -20,64 +20,65 @@ import java.net.SocketTimeoutException;
 /** A socket that carries frames. One thread reads, one writes, and any may close. */
 final class FrameSocket {
     /** RabbitMQ sends a content header whole, even if it is larger than the negotiated frame size. */
-    static final int INCOMING_FRAME_BYTES_MAX = 4 << 20;
+    static final int MAX_INCOMING_FRAME_BYTES = 4 << 20;
 
-    private static final int READ_BYTES = 32 << 10;
+    private static final int READ_BUFFER_BYTES = 32 << 10;
 
-    private final Socket plain;
+    private final Socket tcpSocket;
     private final InputStream in;
     private final OutputStream out;
-    private final ByteBuf received = Unpooled.buffer(READ_BYTES);
+    private final ByteBuf readBuffer = Unpooled.buffer(READ_BUFFER_BYTES);
 
-    private FrameSocket(Socket plain, Socket used) throws IOException {
-        this.plain = plain;
-        this.in = used.getInputStream();
-        this.out = used.getOutputStream();
+    private FrameSocket(Socket tcpSocket, Socket ioSocket) throws IOException {
+        this.tcpSocket = tcpSocket;
+        this.in = ioSocket.getInputStream();
+        this.out = ioSocket.getOutputStream();
     }
 
     static FrameSocket connect(ClientSettings settings) throws IOException {
-        Socket plain = new Socket();
-        FrameSocket opened = null;
+        Socket tcpSocket = new Socket();
+        FrameSocket frameSocket = null;
         try {
-            plain.setTcpNoDelay(true);
-            plain.connect(new InetSocketAddress(settings.host(), settings.port()), settings.connectMillis());
-            plain.setSoTimeout(settings.connectMillis());
+            tcpSocket.setTcpNoDelay(true);
+            tcpSocket.connect(new InetSocketAddress(settings.host(), settings.port()), settings.connectMillis());
+            tcpSocket.setSoTimeout(settings.connectMillis());
             ClientTls tls = settings.tls();
-            opened = new FrameSocket(plain, tls == null ? plain : tls.connect(plain, settings.host(), settings.port()));
-            return opened;
+            frameSocket = new FrameSocket(
+                    tcpSocket, tls == null ? tcpSocket : tls.connect(tcpSocket, settings.host(), settings.port()));
+            return frameSocket;
         } finally {
-            if (opened == null) {
-                plain.close();
+            if (frameSocket == null) {
+                tcpSocket.close();
             }
         }
     }
 
     int localPort() {
-        return plain.getLocalPort();
+        return tcpSocket.getLocalPort();
     }
 
     /** @param millis after which {@link #decodeNext} throws {@link SocketTimeoutException}; 0 for never */
-    void readTimeout(int millis) throws IOException {
-        plain.setSoTimeout(millis);
+    void setReadTimeout(int millis) throws IOException {
+        tcpSocket.setSoTimeout(millis);
     }
 
     /** Decodes one frame, or else waits for more bytes. */
     void decodeNext(FrameDecoder decoder) throws IOException {
-        if (!decoder.decodeNext(received)) {
-            received.discardSomeReadBytes();
-            if (received.writeBytes(in, READ_BYTES) < 0) {
+        if (!decoder.decodeNext(readBuffer)) {
+            readBuffer.discardSomeReadBytes();
+            if (readBuffer.writeBytes(in, READ_BUFFER_BYTES) < 0) {
                 throw new EOFException("closed by the remote host");
             }
         }
     }
 
-    static byte[] frame(int channel, Method method) {
+    static byte[] encodeMethod(int channel, Method method) {
         ByteBuf frame = Unpooled.buffer();
         FrameEncoder.writeMethod(frame, channel, method);
         return ByteBufUtil.getBytes(frame);
     }
 
-    static byte[] heartbeat() {
+    static byte[] encodeHeartbeat() {
         ByteBuf frame = Unpooled.buffer();
         FrameEncoder.writeHeartbeat(frame);
         return ByteBufUtil.getBytes(frame);
@@ -88,32 +89,32 @@ final class FrameSocket {
     }
 
     /** Blocks while the other side does not read. */
-    void write(int channel, Method method, Message message, int frameBytesMax) throws IOException {
+    void write(int channel, Method method, Message message, int maxFrameBytes) throws IOException {
         byte[] body = message.body();
-        int most = FrameEncoder.payloadBytesMax(frameBytesMax);
-        ByteBuf frames = Unpooled.buffer(message.memoryBytes() - body.length + Math.min(most, body.length));
+        int maxPayloadBytes = FrameEncoder.maxPayloadBytes(maxFrameBytes);
+        ByteBuf frames = Unpooled.buffer(message.memoryBytes() - body.length + Math.min(maxPayloadBytes, body.length));
         FrameEncoder.writeMethod(frames, channel, method);
         FrameEncoder.writeHeader(frames, channel, message);
-        int at = 0;
+        int offset = 0;
         do {
-            int length = Math.min(most, body.length - at);
+            int length = Math.min(maxPayloadBytes, body.length - offset);
             if (length > 0) {
-                FrameEncoder.writeBody(frames, channel, body, at, length);
+                FrameEncoder.writeBody(frames, channel, body, offset, length);
             }
             frames.readBytes(out, frames.readableBytes()).clear();
-            at += length;
-        } while (at < body.length);
+            offset += length;
+        } while (offset < body.length);
     }
 
     /** Lets {@link #close} reset the connection, instead of leaving unsent bytes to the kernel. */
-    void resetAtClose() throws IOException {
-        plain.setSoLinger(true, 0);
+    void resetOnClose() throws IOException {
+        tcpSocket.setSoLinger(true, 0);
     }
 
     /** Closes the socket below TLS, whose own close would wait for a blocked writer. */
     void close() {
         try {
-            plain.close();
+            tcpSocket.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Logs in on a new socket, and negotiates the limits of the connection. One thread, which it blocks. */
 final class Handshake implements FrameSink {
-    private static final int CHANNELS_MAX = 2_047;
-    private static final int FRAME_BYTES_MAX = 128 << 10;
-    private static final int FRAME_BYTES_MIN = 4 << 10;
+    private static final int MAX_CHANNELS = 2_047;
+    private static final int MAX_FRAME_BYTES = 128 << 10;
+    private static final int MIN_FRAME_BYTES = 4 << 10;
     private static final List<String> CAPABILITIES = List.of(
             "publisher_confirms",
             "exchange_exchange_bindings",
@@ -38,7 +38,7 @@ final class Handshake implements FrameSink {
 
     private final FrameSocket socket;
     private final ClientSettings settings;
-    private final FrameDecoder decoder = new FrameDecoder(this, FrameSocket.INCOMING_FRAME_BYTES_MAX);
+    private final FrameDecoder decoder = new FrameDecoder(this, FrameSocket.MAX_INCOMING_FRAME_BYTES);
     private final Queue<Method> received = new ArrayDeque<>();
 
     Handshake(FrameSocket socket, ClientSettings settings) {
@@ -46,30 +46,33 @@ final class Handshake implements FrameSink {
         this.settings = settings;
     }
 
-    /** @param name what the other broker shows as the name of the connection */
-    NegotiatedSettings perform(String name) throws IOException, ClientException {
-        socket.write(ProtocolHeader.spoken());
+    /** @param connectionName what the other broker shows as the name of the connection */
+    NegotiatedSettings perform(String connectionName) throws IOException, ClientException {
+        socket.write(ProtocolHeader.supportedHeader());
         ConnectionMethod.Start start = expect(ConnectionMethod.Start.class);
-        String mechanism = mechanism(start);
-        send(new ConnectionMethod.StartOk(properties(name), mechanism, response(mechanism), "en_US"));
+        String mechanism = selectMechanism(start);
+        send(new ConnectionMethod.StartOk(
+                clientProperties(connectionName), mechanism, saslResponse(mechanism), "en_US"));
         ConnectionMethod.Tune tune = expect(ConnectionMethod.Tune.class);
-        NegotiatedSettings agreed = new NegotiatedSettings(
+        NegotiatedSettings negotiated = new NegotiatedSettings(
                 Objects.toString(start.serverProperties().get("cluster_name"), ""),
-                lower(lower(settings.channelMax(), CHANNELS_MAX), tune.channelMax()),
-                Math.max(FRAME_BYTES_MIN, lower(lower(settings.frameMax(), FRAME_BYTES_MAX), tune.frameMax())),
-                lower(settings.heartbeatSeconds(), tune.heartbeat()));
-        send(new ConnectionMethod.TuneOk(agreed.channelMax(), agreed.frameMax(), agreed.heartbeatSeconds()));
+                lowerLimit(lowerLimit(settings.channelMax(), MAX_CHANNELS), tune.channelMax()),
+                Math.max(
+                        MIN_FRAME_BYTES, lowerLimit(lowerLimit(settings.frameMax(), MAX_FRAME_BYTES), tune.frameMax())),
+                lowerLimit(settings.heartbeatSeconds(), tune.heartbeat()));
+        send(new ConnectionMethod.TuneOk(
+                negotiated.channelMax(), negotiated.frameMax(), negotiated.heartbeatSeconds()));
         send(new ConnectionMethod.Open(settings.vhost()));
         expect(ConnectionMethod.OpenOk.class);
-        return agreed;
+        return negotiated;
     }
 
     /** 0 stands for no limit. */
-    private static int lower(int one, int other) {
-        return one <= 0 || other <= 0 ? Math.max(one, other) : Math.min(one, other);
+    private static int lowerLimit(int first, int second) {
+        return first <= 0 || second <= 0 ? Math.max(first, second) : Math.min(first, second);
     }
 
-    private String mechanism(ConnectionMethod.Start start) throws ClientException {
+    private String selectMechanism(ConnectionMethod.Start start) throws ClientException {
         List<String> offered = List.of(new String(start.mechanisms(), UTF_8).split(" "));
         return settings.mechanisms().stream()
                 .filter(offered::contains)
@@ -78,7 +81,7 @@ final class Handshake implements FrameSink {
                         + offered + ", not " + settings.mechanisms() + ". Set auth_mechanism in the URI"));
     }
 
-    private byte[] response(String mechanism) {
+    private byte[] saslResponse(String mechanism) {
         return switch (mechanism) {
             case "PLAIN" -> ('\0' + settings.user() + '\0' + settings.password()).getBytes(UTF_8);
             case "AMQPLAIN" ->
@@ -87,19 +90,19 @@ final class Handshake implements FrameSink {
         };
     }
 
-    private static Map<String, @Nullable Object> properties(String name) {
+    private static Map<String, @Nullable Object> clientProperties(String connectionName) {
         Map<String, @Nullable Object> properties = new LinkedHashMap<>();
         properties.put("product", "Leveret");
-        properties.put("connection_name", name);
+        properties.put("connection_name", connectionName);
         properties.put("capabilities", CAPABILITIES.stream().collect(Collectors.toMap(each -> each, each -> true)));
         return properties;
     }
 
     private void send(Method method) throws IOException {
-        socket.write(FrameSocket.frame(0, method));
+        socket.write(FrameSocket.encodeMethod(0, method));
     }
 
-    private <T extends Method> T expect(Class<T> kind) throws IOException, ClientException {
+    private <T extends Method> T expect(Class<T> type) throws IOException, ClientException {
         while (received.isEmpty()) {
             socket.decodeNext(decoder);
         }
@@ -107,20 +110,20 @@ final class Handshake implements FrameSink {
         if (method instanceof ConnectionMethod.Close close) {
             send(new ConnectionMethod.CloseOk());
             throw new ClientException(
-                    close.replyCode() == ReplyCode.ACCESS_REFUSED.code() && kind == ConnectionMethod.Tune.class
-                            ? refusedLogin()
+                    close.replyCode() == ReplyCode.ACCESS_REFUSED.code() && type == ConnectionMethod.Tune.class
+                            ? loginFailureMessage()
                             : close.replyText(),
                     0,
                     close.replyCode() == ReplyCode.ACCESS_REFUSED.code()
                             || close.replyCode() == ReplyCode.NOT_ALLOWED.code());
-        } else if (!kind.isInstance(method)) {
+        } else if (!type.isInstance(method)) {
             throw new ClientException("unexpected method from the remote broker during login: "
                     + method.getClass().getSimpleName());
         }
-        return kind.cast(method);
+        return type.cast(method);
     }
 
-    private String refusedLogin() {
+    private String loginFailureMessage() {
         return settings.mechanisms().contains("EXTERNAL")
                 ? "the remote broker has no user for the client certificate"
                 : "wrong user name or password";

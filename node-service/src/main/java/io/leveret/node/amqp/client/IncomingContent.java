@@ -13,21 +13,21 @@ final class IncomingContent {
     private static final int PERSISTENT = 2;
 
     private final ChannelListener listener;
-    private final int bytesMax;
+    private final int maxBodyBytes;
     private BasicMethod.@Nullable Deliver delivery;
     /** Null unless the listener has had no room for it yet. */
-    private @Nullable Header waiting;
+    private @Nullable Header pendingHeader;
     /** Null while content is skipped. */
     private @Nullable BodySink sink;
 
-    private int left;
+    private int remainingBytes;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Header(Delivery delivery, byte[] properties) {}
 
-    IncomingContent(ChannelListener listener, int bytesMax) {
+    IncomingContent(ChannelListener listener, int maxBodyBytes) {
         this.listener = listener;
-        this.bytesMax = bytesMax;
+        this.maxBodyBytes = maxBodyBytes;
     }
 
     void expect(BasicMethod.Deliver next) {
@@ -35,13 +35,13 @@ final class IncomingContent {
         sink = null;
     }
 
-    void header(long bodyBytes, byte[] properties) {
+    void onHeader(long bodyBytes, byte[] properties) {
         BasicMethod.Deliver current = delivery;
         if (current == null) {
             return;
         }
-        if (bodyBytes < 0 || bodyBytes > bytesMax) {
-            skip(current, "it has " + bodyBytes + " bytes, and max_message_size here is " + bytesMax);
+        if (bodyBytes < 0 || bodyBytes > maxBodyBytes) {
+            skip(current, "it has " + bodyBytes + " bytes, and max_message_size here is " + maxBodyBytes);
             return;
         }
         PropertyIndex index = new PropertyIndex();
@@ -54,52 +54,52 @@ final class IncomingContent {
         }
         boolean isPersistent = index.octet(Property.DELIVERY_MODE) == PERSISTENT;
         delivery = null;
-        left = (int) bodyBytes;
-        waiting = new Header(
+        remainingBytes = (int) bodyBytes;
+        pendingHeader = new Header(
                 new Delivery(
                         current.deliveryTag(),
                         current.isRedelivered(),
                         current.exchange(),
                         current.routingKey(),
-                        left,
+                        remainingBytes,
                         isPersistent),
                 properties);
     }
 
     /** Follows each header. @return false if it must be called again before the next frame */
     boolean admit() {
-        Header header = waiting;
+        Header header = pendingHeader;
         if (header != null) {
-            sink = listener.receive(header.delivery(), header.properties());
+            sink = listener.onDelivery(header.delivery(), header.properties());
             if (sink == null) {
                 return false;
             }
-            waiting = null;
-            completeIfWhole(sink);
+            pendingHeader = null;
+            completeIfDone(sink);
         }
         return true;
     }
 
     private void skip(BasicMethod.Deliver current, String reason) {
         delivery = null;
-        listener.skipped(current.deliveryTag(), reason);
+        listener.onDeliverySkipped(current.deliveryTag(), reason);
     }
 
-    void body(ByteBuf in, int start, int length) {
+    void onBody(ByteBuf in, int start, int length) {
         BodySink current = sink;
         if (current == null) {
             return;
         }
-        if (length > left) {
+        if (length > remainingBytes) {
             throw FrameDecoder.unexpectedBody(in.slice(start, length));
         }
         current.write(in.array(), in.arrayOffset() + start, length);
-        left -= length;
-        completeIfWhole(current);
+        remainingBytes -= length;
+        completeIfDone(current);
     }
 
-    private void completeIfWhole(BodySink current) {
-        if (left == 0) {
+    private void completeIfDone(BodySink current) {
+        if (remainingBytes == 0) {
             sink = null;
             current.complete();
         }

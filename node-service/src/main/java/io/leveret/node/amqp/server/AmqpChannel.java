@@ -36,52 +36,52 @@ import org.jspecify.annotations.Nullable;
  */
 final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     /** The command that ends the channel after all others, when the client has closed its connection. */
-    private static final Object LEAVE = new Object();
+    private static final Object CLOSE_COMMAND = new Object();
 
     private final int number;
     private final ConnectionContext context;
     private final AmqpConnection connection;
     private final FrameOutput out;
     private final ContentAssembler assembler;
-    private final OpenChannel parts;
+    private final OpenChannel openChannel;
     private final ChannelPublisher publisher;
 
-    private final MethodDispatcher dispatch;
+    private final MethodDispatcher dispatcher;
     private final ChannelCommands commands;
     private State state = State.OPEN;
-    private boolean isLeaving;
+    private boolean isConnectionClosing;
     /** Class and method id of the running command, for channel.close. */
-    private int currentId;
+    private int currentMethodId;
 
-    /** The publish that is being received, if it asks for the flag {@code immediate}. */
-    private BasicMethod.@Nullable Publish immediate;
+    /** The publish that is being received, if it asks for the flag {@code immediatePublish}. */
+    private BasicMethod.@Nullable Publish immediatePublish;
 
     private String lastQueue = "";
-    private long usedAtMillis;
+    private long lastUsedMillis;
 
     AmqpChannel(int number, ConnectionContext context, AmqpConnection connection, ConnectionRegistry registry) {
         this.number = number;
         this.context = context;
         this.connection = connection;
-        out = connection.frames();
+        out = connection.frameOutput();
         commands = new ChannelCommands(context, this, AmqpException.class);
-        parts = new OpenChannel(this, context, registry, connection::isGone);
-        publisher = parts.publisher();
+        openChannel = new OpenChannel(this, context, registry, connection::isDisconnected);
+        publisher = openChannel.publisher();
         assembler = new ContentAssembler(
-                context.limits().messageBytesMax(),
+                context.limits().maxMessageBytes(),
                 connection.bodies(),
                 this::onBodyRefused,
                 publisher::isDestinationStalled);
-        dispatch = new MethodDispatcher(
+        dispatcher = new MethodDispatcher(
                 this,
                 connection,
-                new ChannelTopology(this, context, parts),
-                parts.consumers(),
+                new ChannelTopology(this, context, openChannel),
+                openChannel.consumers(),
                 publisher,
-                parts.transaction(),
+                openChannel.transaction(),
                 new ReplicationRequestAssembler(this, context, connection),
-                this::closeByClient);
-        usedAtMillis = context.clock().currentTimeMillis();
+                this::onClientClose);
+        lastUsedMillis = context.clock().currentTimeMillis();
     }
 
     private enum State {
@@ -105,10 +105,11 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
         if (state == State.OPEN) {
             assembler.checkMethodAllowed();
             if (method instanceof BasicMethod.Publish publish) {
-                immediate = publish.isImmediate() ? publish : null;
+                immediatePublish = publish.isImmediate() ? publish : null;
                 assembler.start(publish);
             } else {
-                commands.offer(method, 64 + (method instanceof ReplicationMethod part ? part.bytes().length : 0));
+                commands.offer(
+                        method, 64 + (method instanceof ReplicationMethod fragment ? fragment.bytes().length : 0));
             }
         } else if (method instanceof ChannelMethod.CloseOk) {
             release();
@@ -121,7 +122,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     void onHeader(int classId, long bodySize, byte[] properties) {
         if (state == State.OPEN) {
             try {
-                offerContent(assembler.header(classId, bodySize, properties));
+                offerContent(assembler.onHeader(classId, bodySize, properties));
             } catch (AmqpException e) {
                 if (e.scope() == AmqpException.Scope.CONNECTION) {
                     throw e;
@@ -133,7 +134,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
 
     void onBody(ByteBuf in, int start, int length) {
         if (state == State.OPEN) {
-            offerContent(assembler.body(in, start, length));
+            offerContent(assembler.onBody(in, start, length));
         }
     }
 
@@ -142,18 +143,19 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
         fail(error);
     }
 
-    private void offerContent(@Nullable IncomingPublish content) {
-        if (content != null) {
+    private void offerContent(@Nullable IncomingPublish incomingPublish) {
+        if (incomingPublish != null) {
             commands.offer(
-                    immediate == null ? content : immediate, content.message().memoryBytes());
+                    immediatePublish == null ? incomingPublish : immediatePublish,
+                    incomingPublish.message().memoryBytes());
         }
     }
 
     /** The client has closed its connection: the channel ends after the commands that came before. */
-    void leave() {
-        isLeaving = true;
+    void closeAfterPendingCommands() {
+        isConnectionClosing = true;
         if (state == State.OPEN) {
-            commands.offer(LEAVE, 0);
+            commands.offer(CLOSE_COMMAND, 0);
         } else {
             release();
         }
@@ -161,17 +163,18 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
 
     @Override
     public void run(Object command) {
-        usedAtMillis = publisher.isInBatch() ? usedAtMillis : context.clock().currentTimeMillis();
-        if (command instanceof IncomingPublish content) {
-            currentId = BasicMethod.Publish.ID;
-            publisher.publish(content);
-        } else if (command == LEAVE) {
-            end(State.CLOSED);
+        lastUsedMillis =
+                publisher.isInBatch() ? lastUsedMillis : context.clock().currentTimeMillis();
+        if (command instanceof IncomingPublish incomingPublish) {
+            currentMethodId = BasicMethod.Publish.ID;
+            publisher.publish(incomingPublish);
+        } else if (command == CLOSE_COMMAND) {
+            shutDown(State.CLOSED);
             release();
         } else {
             Method method = (Method) command;
-            currentId = method.id();
-            dispatch.run(method);
+            currentMethodId = method.id();
+            dispatcher.dispatch(method);
         }
     }
 
@@ -182,67 +185,72 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
 
     @Override
     public <T extends @Nullable Object> void await(
-            CompletionStage<T> stage, Consumer<T> then, Predicate<Throwable> onFailure) {
-        commands.await(stage, then, onFailure);
+            CompletionStage<T> stage, Consumer<T> onSuccess, Predicate<Throwable> onFailure) {
+        commands.await(stage, onSuccess, onFailure);
     }
 
     @Override
-    public void failed(Throwable cause) {
+    public void onCommandFailed(Throwable cause) {
         fail(AmqpExceptionTranslator.translate(cause));
     }
 
-    private void fail(AmqpException fault) {
+    private void fail(AmqpException error) {
         if (state != State.OPEN) {
             return;
         }
-        AmqpException at =
-                fault.classId() == 0 && currentId != 0 ? fault.at(currentId >>> 16, currentId & 0xffff) : fault;
-        if (at.scope() == AmqpException.Scope.CONNECTION) {
-            connection.fail(at);
+        AmqpException errorWithMethod = error.classId() == 0 && currentMethodId != 0
+                ? error.withMethod(currentMethodId >>> 16, currentMethodId & 0xffff)
+                : error;
+        if (errorWithMethod.scope() == AmqpException.Scope.CONNECTION) {
+            connection.fail(errorWithMethod);
             return;
         }
-        end(State.CLOSING);
-        if (isLeaving) {
+        shutDown(State.CLOSING);
+        if (isConnectionClosing) {
             release(); // the client has closed the connection, and does not expect a channel.close
             return;
         }
-        write(new ChannelMethod.Close(at.code().code(), at.replyText(), at.classId(), at.methodId()));
+        write(new ChannelMethod.Close(
+                errorWithMethod.code().code(),
+                errorWithMethod.replyText(),
+                errorWithMethod.classId(),
+                errorWithMethod.methodId()));
     }
 
-    private void closeByClient() {
-        end(State.CLOSED);
+    private void onClientClose() {
+        shutDown(State.CLOSED);
         // At the end of this batch the queues get their unacked messages back. Then other connections may find them.
         context.executor().atEndOfBatch(() -> {
             write(new ChannelMethod.CloseOk());
-            connection.released(number);
+            connection.onChannelReleased(number);
         });
     }
 
     /** The connection ends: closes the channel without telling the client. */
     void terminate() {
         if (state == State.OPEN) {
-            end(State.CLOSED);
+            shutDown(State.CLOSED);
         }
     }
 
-    private void end(State next) {
-        state = next;
+    private void shutDown(State nextState) {
+        state = nextState;
         assembler.reset();
-        commands.end();
-        parts.end();
+        commands.close();
+        openChannel.close();
     }
 
-    OpenChannel parts() {
-        return parts;
+    OpenChannel openChannel() {
+        return openChannel;
     }
 
     private void release() {
         state = State.CLOSED;
-        connection.released(number);
+        connection.onChannelReleased(number);
     }
 
     private void write(Method method) {
-        out.method(number, method);
+        out.writeMethod(number, method);
     }
 
     @Override
@@ -255,7 +263,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     @Override
     public void send(Method method, Message message) {
         if (state == State.OPEN) {
-            out.content(number, method, message);
+            out.writeContent(number, method, message);
         }
     }
 
@@ -265,7 +273,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     }
 
     @Override
-    public void returned(Message message) {
+    public void returnMessage(Message message) {
         ReplyCode code = ReplyCode.NO_ROUTE;
         send(new BasicMethod.Return(code.code(), code.name(), message.exchange(), message.routingKey()), message);
     }
@@ -273,11 +281,11 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     @Override
     public DeliveryWriter writerFor(String consumerTag) {
         DeliverTemplate template = new DeliverTemplate(number, consumerTag);
-        return (tag, isRedelivered, message) -> out.deliver(template, number, tag, isRedelivered, message);
+        return (tag, isRedelivered, message) -> out.writeDelivery(template, number, tag, isRedelivered, message);
     }
 
     @Override
-    public void cancelled(String consumerTag) {
+    public void onConsumerCancelled(String consumerTag) {
         if (connection.handshake().hasCapability("consumer_cancel_notify")) {
             send(new BasicMethod.Cancel(consumerTag, true));
         }
@@ -286,7 +294,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     @Override
     public String resolveQueue(String name) {
         if (!name.isEmpty()) {
-            return ChannelTopology.withoutLineEnds(name);
+            return ChannelTopology.stripLineBreaks(name);
         } else if (lastQueue.isEmpty()) {
             throw AmqpException.channel(ReplyCode.NOT_FOUND, "no previously declared queue");
         }
@@ -294,25 +302,26 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     }
 
     @Override
-    public void rememberQueue(String name) {
+    public void setLastDeclaredQueue(String name) {
         lastQueue = name;
     }
 
     /** Closes the channel when a delivery has been unsettled for longer than the timeout. */
-    void checkTimeout(long usualMillis) {
-        BrokerException overdue = isOpen() ? parts.consumers().timeouts().overdue(number, usualMillis) : null;
-        if (overdue != null) {
-            currentId = 0; // the error was not caused by a method of the client
-            failed(overdue);
+    void checkTimeout(long defaultTimeoutMillis) {
+        BrokerException timeoutError =
+                isOpen() ? openChannel.consumers().timeouts().checkForTimeout(number, defaultTimeoutMillis) : null;
+        if (timeoutError != null) {
+            currentMethodId = 0; // the error was not caused by a method of the client
+            onCommandFailed(timeoutError);
         }
     }
 
-    void writable() {
+    void onWritable() {
         commands.drain();
-        parts.consumers().writable();
+        openChannel.consumers().onWritable();
     }
 
-    ChannelStatistics statistics(InetSocketAddress peer, long usualTimeoutMillis) {
-        return parts.statistics(peer, state == State.OPEN, usedAtMillis, usualTimeoutMillis);
+    ChannelStatistics statistics(InetSocketAddress peer, long defaultTimeoutMillis) {
+        return openChannel.statistics(peer, state == State.OPEN, lastUsedMillis, defaultTimeoutMillis);
     }
 }

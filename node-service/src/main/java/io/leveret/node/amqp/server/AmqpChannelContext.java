@@ -21,5 +21,5 @@ interface AmqpChannelContext extends ChannelContext {
     String resolveQueue(String name);
 
     /** From now on an empty name refers to this queue. */
-    void rememberQueue(String name);
+    void setLastDeclaredQueue(String name);
 }

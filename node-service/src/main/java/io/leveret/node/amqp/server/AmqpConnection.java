@@ -5,7 +5,7 @@ import io.leveret.node.clients.IncomingBodies;
 
 /** A connection as its channels see it, beyond its {@code ConnectionContext}. Used on its event loop. */
 interface AmqpConnection {
-    FrameOutput frames();
+    FrameOutput frameOutput();
 
     IncomingBodies bodies();
 
@@ -16,14 +16,14 @@ interface AmqpConnection {
     Handshake handshake();
 
     /** Closes the connection because of an error on a channel. */
-    void fail(AmqpException fault);
+    void fail(AmqpException error);
 
     /** Whether the socket is closed. The exclusive queues are being deleted then. Any thread. */
-    boolean isGone();
+    boolean isDisconnected();
 
     /** The client is the replication link of another cluster. @return what answers it */
-    ReplicationRequestHandler replicates();
+    ReplicationRequestHandler markAsReplicationLink();
 
     /** A channel has ended: its number is free. */
-    void released(int channel);
+    void onChannelReleased(int channel);
 }

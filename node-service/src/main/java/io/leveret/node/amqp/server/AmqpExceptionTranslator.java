@@ -10,18 +10,18 @@ import io.leveret.node.clients.ClientErrorMapper;
 final class AmqpExceptionTranslator {
     private AmqpExceptionTranslator() {}
 
-    static AmqpException translate(Throwable thrown) {
-        Throwable cause = ClientErrorMapper.cause(thrown);
+    static AmqpException translate(Throwable error) {
+        Throwable cause = ClientErrorMapper.unwrap(error);
         if (cause instanceof AmqpException e) {
             return e;
         } else if (cause instanceof FieldTableException) {
             return AmqpException.connection(ReplyCode.SYNTAX_ERROR, String.valueOf(cause.getMessage()));
         }
-        BrokerException refusal = ClientErrorMapper.of(cause);
-        return ofKind(refusal.kind(), String.valueOf(refusal.getMessage()));
+        BrokerException refusal = ClientErrorMapper.toClientError(cause);
+        return fromKind(refusal.kind(), String.valueOf(refusal.getMessage()));
     }
 
-    private static AmqpException ofKind(BrokerException.Kind kind, String reason) {
+    private static AmqpException fromKind(BrokerException.Kind kind, String reason) {
         return switch (kind) {
             case NOT_FOUND -> AmqpException.channel(ReplyCode.NOT_FOUND, reason);
             case ACCESS_REFUSED -> AmqpException.channel(ReplyCode.ACCESS_REFUSED, reason);

@@ -41,5 +41,5 @@ public record AmqpServerConfig(
     public static final Set<String> MECHANISMS = Set.of("PLAIN", "AMQPLAIN", "EXTERNAL");
 
     /** Offered to clients, as by RabbitMQ. */
-    static final int FRAME_BYTES_MAX = 131_072;
+    static final int MAX_FRAME_BYTES = 131_072;
 }

@@ -23,25 +23,25 @@ final class ChannelTable {
     private final ConnectionRegistry registry;
     private final ConnectionContext context;
     private final AmqpConnection connection;
-    private final int max;
+    private final int maxChannel;
     /** For queues without a timeout of their own. 0: deliveries may stay unsettled for ever. */
     private final long settleTimeoutMillis;
 
     private final IntObjectHashMap<AmqpChannel> channels = new IntObjectHashMap<>();
 
     private @Nullable Cancellable timer;
-    private @Nullable Runnable whenLeft;
+    private @Nullable Runnable allClosedCallback;
 
     ChannelTable(
             ConnectionRegistry registry,
             ConnectionContext context,
             AmqpConnection connection,
-            int max,
+            int maxChannel,
             long settleTimeoutMillis) {
         this.registry = registry;
         this.context = context;
         this.connection = connection;
-        this.max = max;
+        this.maxChannel = maxChannel;
         this.settleTimeoutMillis = settleTimeoutMillis;
     }
 
@@ -52,7 +52,7 @@ final class ChannelTable {
         } else if (method instanceof ChannelMethod.Open) {
             open(number);
         } else {
-            throw notOpen().at(method.classId(), method.methodId());
+            throw channelNotOpenError().withMethod(method.classId(), method.methodId());
         }
     }
 
@@ -60,28 +60,29 @@ final class ChannelTable {
     AmqpChannel get(int number) {
         AmqpChannel channel = channels.get(number);
         if (channel == null) {
-            throw notOpen();
+            throw channelNotOpenError();
         }
         return channel;
     }
 
     private void open(int number) {
-        if (channels.size() >= max) {
+        if (channels.size() >= maxChannel) {
             throw AmqpException.connection(
                     ReplyCode.NOT_ALLOWED,
-                    "number of channels opened (" + channels.size() + ") has reached the negotiated channel_max (" + max
-                            + ")");
+                    "number of channels opened (" + channels.size() + ") has reached the negotiated channel_max ("
+                            + maxChannel + ")");
         }
         AmqpChannel channel = new AmqpChannel(number, context, connection, registry);
         channels.put(number, channel);
         scheduleTimeouts();
-        channel.parts().awaitAdmission(() -> channel.send(new ChannelMethod.OpenOk()));
+        channel.openChannel().awaitAdmission(() -> channel.send(new ChannelMethod.OpenOk()));
     }
 
     /** One timer serves all channels. It runs only while there is one. */
     private void scheduleTimeouts() {
         if (timer == null && !channels.isEmpty()) {
-            timer = context.executor().schedule(this::checkTimeouts, ChannelTimeouts.checkNanos(settleTimeoutMillis));
+            timer = context.executor()
+                    .schedule(this::checkTimeouts, ChannelTimeouts.checkIntervalNanos(settleTimeoutMillis));
         }
     }
 
@@ -91,35 +92,35 @@ final class ChannelTable {
         scheduleTimeouts();
     }
 
-    private static AmqpException notOpen() {
+    private static AmqpException channelNotOpenError() {
         return AmqpException.connection(ReplyCode.CHANNEL_ERROR, "expected 'channel.open'");
     }
 
     /** A channel has ended. */
-    void released(int number) {
-        AmqpChannel gone = channels.remove(number);
-        if (gone != null) {
-            gone.parts().free();
+    void onChannelReleased(int number) {
+        AmqpChannel removed = channels.remove(number);
+        if (removed != null) {
+            removed.openChannel().release();
         }
-        Runnable then = whenLeft;
-        if (then != null && channels.isEmpty()) {
-            whenLeft = null;
-            then.run();
+        Runnable callback = allClosedCallback;
+        if (callback != null && channels.isEmpty()) {
+            allClosedCallback = null;
+            callback.run();
         }
     }
 
     /**
      * Ends each channel after its last command, without a channel.close.
      *
-     * @param then runs when all have ended, perhaps at once
+     * @param callback runs when all have ended, perhaps at once
      */
-    void leave(Runnable then) {
-        List<AmqpChannel> all = new ArrayList<>(channels.values());
-        if (all.isEmpty()) {
-            then.run();
+    void closeAfterPendingCommands(Runnable callback) {
+        List<AmqpChannel> snapshot = new ArrayList<>(channels.values());
+        if (snapshot.isEmpty()) {
+            callback.run();
         } else {
-            whenLeft = then;
-            all.forEach(AmqpChannel::leave);
+            allClosedCallback = callback;
+            snapshot.forEach(AmqpChannel::closeAfterPendingCommands);
         }
     }
 
@@ -129,23 +130,23 @@ final class ChannelTable {
             timer.cancel();
             timer = null;
         }
-        whenLeft = null;
-        List<AmqpChannel> all = new ArrayList<>(channels.values());
+        allClosedCallback = null;
+        List<AmqpChannel> snapshot = new ArrayList<>(channels.values());
         channels.clear();
-        all.forEach(channel -> {
+        snapshot.forEach(channel -> {
             channel.terminate();
-            channel.parts().free();
+            channel.openChannel().release();
         });
     }
 
     /** The socket accepts more bytes again. */
-    void writable() {
-        channels.values().forEach(AmqpChannel::writable);
+    void onWritable() {
+        channels.values().forEach(AmqpChannel::onWritable);
     }
 
     boolean hasHeldPublishes() {
         return channels.values().stream()
-                .anyMatch(channel -> channel.parts().publisher().isHolding());
+                .anyMatch(channel -> channel.openChannel().publisher().hasWaitingPublish());
     }
 
     int size() {

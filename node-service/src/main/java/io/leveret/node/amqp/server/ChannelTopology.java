@@ -27,132 +27,139 @@ final class ChannelTopology {
     private final ChannelPublisher publisher;
     private final DirectReplies replies;
 
-    ChannelTopology(AmqpChannelContext channel, ConnectionContext context, OpenChannel parts) {
-        this.queues = parts.queues();
+    ChannelTopology(AmqpChannelContext channel, ConnectionContext context, OpenChannel openChannel) {
+        this.queues = openChannel.queues();
         this.channel = channel;
         this.context = context;
-        this.publisher = parts.publisher();
-        this.replies = parts.consumers().replies();
+        this.publisher = openChannel.publisher();
+        this.replies = openChannel.consumers().replies();
     }
 
     void declareExchange(ExchangeMethod.Declare method) {
-        String name = withoutLineEnds(method.exchange());
+        String name = stripLineBreaks(method.exchange());
         if (method.isPassive()) {
             channel.await(
-                    context.vhost().inspectExchange(name),
-                    nothing -> answer(method.isNoWait(), new ExchangeMethod.DeclareOk()));
+                    context.vhost().declareExchangePassive(name),
+                    ignored -> replyUnlessNoWait(method.isNoWait(), new ExchangeMethod.DeclareOk()));
             return;
         }
-        AccessRefusedException ifNew = context.rights().declareExchange(context.exchange(name), method.arguments());
+        AccessRefusedException refusalIfNew =
+                context.permissionChecker().checkDeclareExchange(context.exchangeName(name), method.arguments());
         ExchangeDefinition definition = new ExchangeDefinition(
-                context.exchange(name),
+                context.exchangeName(name),
                 method.type(),
                 method.isDurable(),
                 method.isAutoDelete(),
                 method.isInternal(),
                 method.arguments());
         channel.await(
-                context.vhost().declareExchange(definition, ifNew),
-                nothing -> answer(method.isNoWait(), new ExchangeMethod.DeclareOk()));
+                context.vhost().declareExchange(definition, refusalIfNew),
+                ignored -> replyUnlessNoWait(method.isNoWait(), new ExchangeMethod.DeclareOk()));
     }
 
     void deleteExchange(ExchangeMethod.Delete method) {
-        String name = withoutLineEnds(method.exchange());
-        context.rights().deleteExchange(context.exchange(name));
+        String name = stripLineBreaks(method.exchange());
+        context.permissionChecker().checkDeleteExchange(context.exchangeName(name));
         channel.await(
                 context.vhost().deleteExchange(name, method.isIfUnused()),
-                nothing -> answer(method.isNoWait(), new ExchangeMethod.DeleteOk()));
+                ignored -> replyUnlessNoWait(method.isNoWait(), new ExchangeMethod.DeleteOk()));
     }
 
     void bindExchange(ExchangeMethod.Bind method) {
-        String destination = withoutLineEnds(method.destination());
-        String source = withoutLineEnds(method.source());
-        context.rights().bind(context.exchange(destination), context.exchange(source), method.routingKey());
+        String destination = stripLineBreaks(method.destination());
+        String source = stripLineBreaks(method.source());
+        context.permissionChecker()
+                .checkBind(context.exchangeName(destination), context.exchangeName(source), method.routingKey());
         channel.await(
                 context.vhost().bindExchange(destination, source, method.routingKey(), method.arguments()),
-                nothing -> answer(method.isNoWait(), new ExchangeMethod.BindOk()));
+                ignored -> replyUnlessNoWait(method.isNoWait(), new ExchangeMethod.BindOk()));
     }
 
     void unbindExchange(ExchangeMethod.Unbind method) {
-        String destination = withoutLineEnds(method.destination());
-        String source = withoutLineEnds(method.source());
-        context.rights().bind(context.exchange(destination), context.exchange(source), method.routingKey());
+        String destination = stripLineBreaks(method.destination());
+        String source = stripLineBreaks(method.source());
+        context.permissionChecker()
+                .checkBind(context.exchangeName(destination), context.exchangeName(source), method.routingKey());
         channel.await(
                 context.vhost().unbindExchange(destination, source, method.routingKey(), method.arguments()),
-                nothing -> answer(method.isNoWait(), new ExchangeMethod.UnbindOk()));
+                ignored -> replyUnlessNoWait(method.isNoWait(), new ExchangeMethod.UnbindOk()));
     }
 
     void declareQueue(QueueMethod.Declare method) {
-        String name = withoutLineEnds(method.queue());
-        if (ReplyAddress.isKept(name)) {
-            inspectReplies(method, name);
+        String name = stripLineBreaks(method.queue());
+        if (ReplyAddress.isReserved(name)) {
+            inspectReplyAddress(method, name);
             return;
         }
         if (method.isPassive()) {
             channel.await(
-                    publisher.afterPublishes(() -> context.vhost().inspectQueue(name, context.owner())),
-                    declared -> declared(method, declared.name().value(), declared.counts()));
+                    publisher.afterPublishes(() -> context.vhost().declareQueuePassive(name, context.owner())),
+                    declared -> sendDeclareOk(method, declared.name().value(), declared.counts()));
             return;
         }
-        String chosen = name.isEmpty() ? context.vhost().generateName("amq.gen") : name;
+        String queueName = name.isEmpty() ? context.vhost().generateName("amq.gen") : name;
         QueueDeclaration declaration = new QueueDeclaration(
-                chosen,
+                queueName,
                 name.isEmpty(),
                 method.isDurable(),
                 method.isExclusive(),
                 method.isAutoDelete(),
                 method.arguments());
-        queues.declare(declaration, queue -> declared(method, queue.name().value(), queue.counts()));
+        queues.declare(declaration, queue -> sendDeclareOk(method, queue.name().value(), queue.counts()));
     }
 
     /**
      * Answers a declare of a direct reply-to address, by which a server finds out whether the client still waits for
      * its answer.
      */
-    private void inspectReplies(QueueMethod.Declare method, String name) {
-        channel.await(replies.isThere(name), isThere -> {
-            if (!isThere) {
-                throw AmqpException.channel(ReplyCode.NOT_FOUND, "no queue " + context.queue(name));
+    private void inspectReplyAddress(QueueMethod.Declare method, String name) {
+        channel.await(replies.addressExists(name), exists -> {
+            if (!exists) {
+                throw AmqpException.channel(ReplyCode.NOT_FOUND, "no queue " + context.queueName(name));
             }
-            declared(method, name, new QueueCounts(0, 0, 1));
+            sendDeclareOk(method, name, new QueueCounts(0, 0, 1));
         });
     }
 
-    private void declared(QueueMethod.Declare method, String name, QueueCounts counts) {
-        channel.rememberQueue(name);
+    private void sendDeclareOk(QueueMethod.Declare method, String name, QueueCounts counts) {
+        channel.setLastDeclaredQueue(name);
         int ready = (int) Math.min(Integer.MAX_VALUE, counts.ready());
-        answer(method.isNoWait(), new QueueMethod.DeclareOk(name, ready, counts.consumers()));
+        replyUnlessNoWait(method.isNoWait(), new QueueMethod.DeclareOk(name, ready, counts.consumers()));
     }
 
     void bindQueue(QueueMethod.Bind method) {
         String queue = channel.resolveQueue(method.queue());
-        String exchange = withoutLineEnds(method.exchange());
+        String exchange = stripLineBreaks(method.exchange());
         String key = bindingKey(method.queue(), queue, method.routingKey());
         queues.bind(
-                queue, exchange, key, method.arguments(), () -> answer(method.isNoWait(), new QueueMethod.BindOk()));
+                queue,
+                exchange,
+                key,
+                method.arguments(),
+                () -> replyUnlessNoWait(method.isNoWait(), new QueueMethod.BindOk()));
     }
 
     void unbindQueue(QueueMethod.Unbind method) {
         String queue = channel.resolveQueue(method.queue());
-        String exchange = withoutLineEnds(method.exchange());
+        String exchange = stripLineBreaks(method.exchange());
         String key = bindingKey(method.queue(), queue, method.routingKey());
-        context.rights().bind(context.queue(queue), context.exchange(exchange), key);
+        context.permissionChecker().checkBind(context.queueName(queue), context.exchangeName(exchange), key);
         channel.await(
                 context.vhost().unbindQueue(queue, exchange, key, method.arguments(), context.owner()),
-                nothing -> channel.send(new QueueMethod.UnbindOk()));
+                ignored -> channel.send(new QueueMethod.UnbindOk()));
     }
 
     /** The binding key is the name of the queue when the client gives neither queue nor key. */
-    private static String bindingKey(String askedQueue, String queue, String routingKey) {
-        return askedQueue.isEmpty() && routingKey.isEmpty() ? queue : routingKey;
+    private static String bindingKey(String requestedQueue, String queue, String routingKey) {
+        return requestedQueue.isEmpty() && routingKey.isEmpty() ? queue : routingKey;
     }
 
     void purgeQueue(QueueMethod.Purge method) {
         String queue = channel.resolveQueue(method.queue());
-        context.rights().readQueue(context.queue(queue));
+        context.permissionChecker().checkReadQueue(context.queueName(queue));
         channel.await(
                 publisher.afterPublishes(() -> context.vhost().purge(queue, context.owner())),
-                count -> answer(method.isNoWait(), new QueueMethod.PurgeOk(limited(count))));
+                count -> replyUnlessNoWait(method.isNoWait(), new QueueMethod.PurgeOk(clampToInt(count))));
     }
 
     void deleteQueue(QueueMethod.Delete method) {
@@ -161,21 +168,21 @@ final class ChannelTopology {
                 queue,
                 method.isIfUnused(),
                 method.isIfEmpty(),
-                count -> answer(method.isNoWait(), new QueueMethod.DeleteOk(limited(count))));
+                count -> replyUnlessNoWait(method.isNoWait(), new QueueMethod.DeleteOk(clampToInt(count))));
     }
 
-    private void answer(boolean isNoWait, Method method) {
+    private void replyUnlessNoWait(boolean isNoWait, Method method) {
         if (!isNoWait) {
             channel.send(method);
         }
     }
 
-    private static int limited(long count) {
+    private static int clampToInt(long count) {
         return (int) Math.min(Integer.MAX_VALUE, count);
     }
 
     /** Removes carriage returns and line feeds from a name, as RabbitMQ does. */
-    static String withoutLineEnds(String name) {
+    static String stripLineBreaks(String name) {
         if (name.indexOf('\n') < 0 && name.indexOf('\r') < 0) {
             return name;
         }

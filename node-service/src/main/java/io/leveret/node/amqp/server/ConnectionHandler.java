@@ -48,12 +48,12 @@ import org.slf4j.LoggerFactory;
 /** One client connection, with its {@link ConnectionState}. Used on the event loop of its socket. */
 final class ConnectionHandler
         implements ClientProtocol.Connection, FrameSink, Handshake.Host, AmqpConnection, OpenConnection {
-    static final int HANDSHAKE_SECONDS_MAX = 10;
-    static final int CLOSING_SECONDS_MAX = 10;
+    static final int HANDSHAKE_TIMEOUT_SECONDS = 10;
+    static final int CLOSE_TIMEOUT_SECONDS = 10;
     /** Clients give up waiting for close-ok after some seconds. */
-    private static final long LEAVING_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long CLIENT_CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** The delay before a refused client is disconnected: it slows down the guessing of passwords. */
-    private static final long DROP_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long DROP_DELAY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
@@ -69,12 +69,12 @@ final class ConnectionHandler
     private final Handshake handshake;
     private final PublishWindow window;
     private final IncomingBodies bodies;
-    private final ReadingGate reading;
-    private final ReadCoalescer pauses;
+    private final ReadingGate readingGate;
+    private final ReadCoalescer readPauses;
 
     private final HeartbeatTimer heartbeats;
-    private final LoginDelay held;
-    private final CompletableFuture<Void> gone = new CompletableFuture<>();
+    private final LoginDelay loginDelay;
+    private final CompletableFuture<Void> disconnectFuture = new CompletableFuture<>();
     private final long connectedAtMillis;
     private ConnectionState state = ConnectionState.HEADER;
     private long receivedBytes;
@@ -83,7 +83,7 @@ final class ConnectionHandler
     private Cancellable timeout;
     private @Nullable ConnectionContext context;
     private @Nullable ChannelTable channels;
-    private @Nullable PublisherBlocker block;
+    private @Nullable PublisherBlocker publisherBlock;
 
     ConnectionHandler(
             Channel socket,
@@ -102,48 +102,49 @@ final class ConnectionHandler
         this.executor = executor;
 
         this.window = new PublishWindow(services.memory(), services.isCongested(), executor);
-        this.reading = new ReadingGate(socket, window);
-        this.bodies = new IncomingBodies(window, executor, reading);
-        this.pauses = new ReadCoalescer(reading, executor, clock);
-        this.buffer = new SendBuffer(socket, executor, reading, services.spool(), this::writable, this::giveUp);
+        this.readingGate = new ReadingGate(socket, window);
+        this.bodies = new IncomingBodies(window, executor, readingGate);
+        this.readPauses = new ReadCoalescer(readingGate, executor, clock);
+        this.buffer = new SendBuffer(socket, executor, readingGate, services.spool(), this::onWritable, this::abort);
         this.out = new FrameOutput(buffer);
         this.heartbeats = new HeartbeatTimer(
                 executor,
-                out::heartbeat,
-                () -> new HeartbeatTimer.Traffic(out.sentFrames(), receivedBytes, reading.isReading()),
-                () -> giveUp("missed heartbeats"));
-        this.held = new LoginDelay(services.authenticator(), endpoints.remote().getAddress(), executor, clock);
-        this.decoder = new FrameDecoder(this, AmqpServerConfig.FRAME_BYTES_MAX);
+                out::writeHeartbeat,
+                () -> new HeartbeatTimer.Traffic(out.sentFrames(), receivedBytes, readingGate.isReading()),
+                () -> abort("missed heartbeats"));
+        this.loginDelay =
+                new LoginDelay(services.authenticator(), endpoints.remote().getAddress(), executor, clock);
+        this.decoder = new FrameDecoder(this, AmqpServerConfig.MAX_FRAME_BYTES);
         this.handshake = new Handshake(config, server, this);
         this.connectedAtMillis = clock.currentTimeMillis();
-        this.timeout = executor.schedule(socket::close, TimeUnit.SECONDS.toNanos(HANDSHAKE_SECONDS_MAX));
+        this.timeout = executor.schedule(socket::close, TimeUnit.SECONDS.toNanos(HANDSHAKE_TIMEOUT_SECONDS));
     }
 
     @Override
-    public void received(ByteBuf in, int newBytes) {
+    public void onBytesReceived(ByteBuf in, int newBytes) {
         receivedBytes += newBytes;
-        boolean isMore = true;
-        while (isMore) {
+        boolean hasMore = true;
+        while (hasMore) {
             try {
-                isMore = takeNext(in);
+                hasMore = decodeNext(in);
             } catch (AmqpException e) {
                 fail(e);
             }
         }
         bodies.onRead(in.readableBytes());
-        window.settle();
-        pauses.afterRead(newBytes);
+        window.syncWithPool();
+        readPauses.afterRead(newBytes);
     }
 
-    private boolean takeNext(ByteBuf in) {
+    private boolean decodeNext(ByteBuf in) {
         switch (state) {
             case HEADER:
-                return takeProtocolHeader(in);
-            case DROPPED, GONE:
+                return readProtocolHeader(in);
+            case DROPPED, DISCONNECTED:
                 in.skipBytes(in.readableBytes());
                 return false;
             default:
-                if (decoder.isLost()) {
+                if (decoder.isFramingBroken()) {
                     if (state == ConnectionState.CLOSING && FrameDecoder.endsWithCloseOk(in)) {
                         state = ConnectionState.DROPPED;
                         socket.close();
@@ -151,21 +152,21 @@ final class ConnectionHandler
                     in.skipBytes(in.readableBytes());
                     return false;
                 }
-                return !isBlocked() && !reading.isPaused() && decoder.decodeNext(in);
+                return !isBlocked() && !readingGate.isPaused() && decoder.decodeNext(in);
         }
     }
 
     private boolean isBlocked() {
-        return reading.isBlocked() && state == ConnectionState.RUNNING;
+        return readingGate.isBlocked() && state == ConnectionState.RUNNING;
     }
 
-    private boolean takeProtocolHeader(ByteBuf in) {
-        ByteBuf opening = in.slice();
-        boolean isPossible = ProtocolHeader.isPossible(in);
-        if (isPossible && in.readableBytes() < ProtocolHeader.BYTES) {
+    private boolean readProtocolHeader(ByteBuf in) {
+        ByteBuf firstBytes = in.slice();
+        boolean isValidPrefix = ProtocolHeader.couldBeHeader(in);
+        if (isValidPrefix && in.readableBytes() < ProtocolHeader.BYTES) {
             return false;
         }
-        if (isPossible && ProtocolHeader.read(in)) {
+        if (isValidPrefix && ProtocolHeader.read(in)) {
             state = ConnectionState.HANDSHAKE;
             handshake.start();
             return true;
@@ -174,8 +175,8 @@ final class ConnectionHandler
         LOG.warn(
                 "connection {} refused: expected the AMQP 0-9-1 protocol header, got {}",
                 endpoints.name(),
-                ProtocolHeader.shown(opening));
-        buffer.open().writeBytes(ProtocolHeader.spoken());
+                ProtocolHeader.describe(firstBytes));
+        buffer.openBuffer().writeBytes(ProtocolHeader.supportedHeader());
         buffer.flushAndClose();
         return true;
     }
@@ -188,8 +189,10 @@ final class ConnectionHandler
                     onConnectionMethod(method);
                 } else {
                     channels().onMethod(channel, method);
-                    if (method instanceof BasicMethod.Publish && state == ConnectionState.RUNNING && block != null) {
-                        block.publishing();
+                    if (method instanceof BasicMethod.Publish
+                            && state == ConnectionState.RUNNING
+                            && publisherBlock != null) {
+                        publisherBlock.onPublishStarted();
                     }
                 }
             }
@@ -197,10 +200,10 @@ final class ConnectionHandler
                 if (channel == 0) {
                     handshake.onMethod(method);
                 } else {
-                    drop(Handshake.OUT_OF_TURN);
+                    drop(Handshake.INCOMPLETE_HANDSHAKE_REASON);
                 }
             }
-            case CLOSING, LEFT -> onMethodWhileClosing(channel, method);
+            case CLOSING, CLIENT_CLOSED -> onMethodWhileClosing(channel, method);
             default -> {
                 // the connection is ending
             }
@@ -210,58 +213,64 @@ final class ConnectionHandler
     private void onConnectionMethod(Method method) {
         if (method instanceof ConnectionMethod.Close) {
             LOG.info("connection {} closed by its client", endpoints.name());
-            state = ConnectionState.LEAVING;
-            reading.closing();
-            timeout = new DrainTimeout(reading, this::sayGoodbye, LEAVING_NANOS_MAX);
-            channels().leave(this::left);
+            state = ConnectionState.CLIENT_CLOSING;
+            readingGate.onClosing();
+            timeout = new DrainTimeout(readingGate, this::completeClientClose, CLIENT_CLOSE_TIMEOUT_NANOS);
+            channels().closeAfterPendingCommands(this::onChannelsClosed);
         } else if (method instanceof ConnectionMethod.UpdateSecret update) {
             updateSecret(update);
         } else {
             throw AmqpException.connection(ReplyCode.CHANNEL_ERROR, "unexpected method in connection state running")
-                    .at(method.classId(), method.methodId());
+                    .withMethod(method.classId(), method.methodId());
         }
     }
 
     private void updateSecret(ConnectionMethod.UpdateSecret update) {
-        ConnectionContext open = Objects.requireNonNull(context, "running without having entered");
-        BiConsumer<ReplyCode, String> refuse =
-                (code, reason) -> fail(AmqpException.connection(code, reason).at(update.classId(), update.methodId()));
-        Consumer<@Nullable String> answer = refusal -> {
+        ConnectionContext activeContext = Objects.requireNonNull(context, "running without having entered");
+        BiConsumer<ReplyCode, String> refuse = (code, reason) ->
+                fail(AmqpException.connection(code, reason).withMethod(update.classId(), update.methodId()));
+        Consumer<@Nullable String> onResult = refusal -> {
             if (refusal != null) {
                 refuse.accept(ReplyCode.NOT_ALLOWED, refusal);
             } else if (state == ConnectionState.RUNNING) {
-                LOG.info("connection {} updated its secret, reason: {}", name(), ClientLogin.shown(update.reason()));
+                LOG.info(
+                        "connection {} updated its secret, reason: {}",
+                        name(),
+                        ClientLogin.sanitizeForLog(update.reason()));
                 send(new ConnectionMethod.UpdateSecretOk());
             }
         };
-        Consumer<String> notChecked = reason -> refuse.accept(ReplyCode.RESOURCE_ERROR, reason);
-        handshake.entrance().updateSecret(this, open, update.newSecret(), answer, notChecked);
+        Consumer<String> onCheckFailed = reason -> refuse.accept(ReplyCode.RESOURCE_ERROR, reason);
+        handshake.clientLogin().updateSecret(this, activeContext, update.newSecret(), onResult, onCheckFailed);
     }
 
     /** Deletes the exclusive queues before close-ok, because the client may declare them again at once. */
-    private void left() {
-        endChannels();
-        ConnectionContext open = Objects.requireNonNull(context, "leaving without having entered");
-        open.vhost().closeOwner(open.owner()).thenRun(() -> executor.run(this::sayGoodbye));
+    private void onChannelsClosed() {
+        closeChannels();
+        ConnectionContext activeContext = Objects.requireNonNull(context, "leaving without having entered");
+        activeContext
+                .vhost()
+                .deleteExclusiveQueues(activeContext.owner())
+                .thenRun(() -> executor.run(this::completeClientClose));
     }
 
-    private void sayGoodbye() {
-        if (state == ConnectionState.LEAVING && channels().hasHeldPublishes()) {
+    private void completeClientClose() {
+        if (state == ConnectionState.CLIENT_CLOSING && channels().hasHeldPublishes()) {
             // A client without confirms takes close-ok as a sign that its publishes were routed.
             drop("was closed while its publishes waited for this node to reach a majority");
-        } else if (state == ConnectionState.LEAVING) {
-            state = ConnectionState.LEFT;
-            endChannels(); // the commands of some may have taken too long
-            closeSoon();
+        } else if (state == ConnectionState.CLIENT_CLOSING) {
+            state = ConnectionState.CLIENT_CLOSED;
+            closeChannels(); // the commands of some may have taken too long
+            scheduleSocketClose();
             // By then the queues have what this batch gave back to them, and the channels have answered.
             executor.atEndOfBatch(() -> send(new ConnectionMethod.CloseOk()));
         }
     }
 
-    /** Leaves it to the client to close the socket, for {@link #CLOSING_SECONDS_MAX}. */
-    private void closeSoon() {
+    /** Leaves it to the client to close the socket, for {@link #CLOSE_TIMEOUT_SECONDS}. */
+    private void scheduleSocketClose() {
         timeout.cancel();
-        timeout = executor.schedule(socket::close, TimeUnit.SECONDS.toNanos(CLOSING_SECONDS_MAX));
+        timeout = executor.schedule(socket::close, TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS));
     }
 
     private void onMethodWhileClosing(int channel, Method method) {
@@ -280,7 +289,7 @@ final class ConnectionHandler
     @Override
     public void onHeader(int number, int classId, long bodySize, byte[] properties) {
         if (state == ConnectionState.HANDSHAKE) {
-            drop(Handshake.OUT_OF_TURN);
+            drop(Handshake.INCOMPLETE_HANDSHAKE_REASON);
         } else if (state == ConnectionState.RUNNING) {
             if (number == 0) {
                 throw FrameDecoder.unexpectedHeader(properties);
@@ -292,7 +301,7 @@ final class ConnectionHandler
     @Override
     public void onBody(int number, ByteBuf in, int start, int length) {
         if (state == ConnectionState.HANDSHAKE) {
-            drop(Handshake.OUT_OF_TURN);
+            drop(Handshake.INCOMPLETE_HANDSHAKE_REASON);
         } else if (state == ConnectionState.RUNNING) {
             if (number == 0) {
                 throw FrameDecoder.unexpectedBody(in.slice(start, length));
@@ -308,7 +317,7 @@ final class ConnectionHandler
 
     @Override
     public void send(Method method) {
-        out.method(0, method);
+        out.writeMethod(0, method);
     }
 
     @Override
@@ -317,94 +326,98 @@ final class ConnectionHandler
     }
 
     @Override
-    public void drop(String why) {
+    public void drop(String reason) {
         state = ConnectionState.DROPPED;
-        LOG.warn("connection {} {}; dropped", endpoints.name(), why);
+        LOG.warn("connection {} {}; dropped", endpoints.name(), reason);
         timeout.cancel();
-        held.hold(DROP_NANOS, socket::close, socket::close);
+        loginDelay.delay(DROP_DELAY_NANOS, socket::close, socket::close);
     }
 
     @Override
-    public void refuseLogin(String user, String why, @Nullable AmqpException fault) {
-        LOG.warn("connection {} {}; refused", endpoints.name(), why);
+    public void refuseLogin(String user, String reason, @Nullable AmqpException error) {
+        LOG.warn("connection {} {}; refused", endpoints.name(), reason);
         timeout.cancel();
-        if (fault == null) {
+        if (error == null) {
             state = ConnectionState.DROPPED;
-            held.holdLogin(user, DROP_NANOS, socket::close, socket::close);
+            loginDelay.delayLoginFailure(user, DROP_DELAY_NANOS, socket::close, socket::close);
         } else {
-            held.holdLogin(user, 0, () -> close(fault), socket::close);
+            loginDelay.delayLoginFailure(user, 0, () -> close(error), socket::close);
         }
     }
 
     @Override
-    public void refuse(AmqpException fault) {
-        LOG.warn("connection {} refused: {}", endpoints.name(), fault.replyText());
-        close(fault);
+    public void refuse(AmqpException error) {
+        LOG.warn("connection {} refused: {}", endpoints.name(), error.replyText());
+        close(error);
     }
 
     @Override
-    public void tuned(int frameBytesMax, int heartbeatSeconds) {
-        decoder.setFrameBytesMax(frameBytesMax);
-        out.setFrameBytesMax(frameBytesMax);
+    public void onTuned(int maxFrameBytes, int heartbeatSeconds) {
+        decoder.setMaxFrameBytes(maxFrameBytes);
+        out.setMaxFrameBytes(maxFrameBytes);
         if (heartbeatSeconds > 0) {
             heartbeats.start(TimeUnit.SECONDS.toNanos(heartbeatSeconds) / 2);
         }
     }
 
     @Override
-    public void opened(Login login, VirtualHost vhost) {
+    public void onOpened(Login login, VirtualHost vhost) {
         timeout.cancel();
-        ConnectionContext open = handshake.entrance().context(login, vhost, buffer, reading);
-        context = open;
-        channels =
-                new ChannelTable(registry, open, this, handshake.agreed().channelMax(), config.settleTimeoutMillis());
-        block = new PublisherBlocker(registry, open, this::tellBlocked);
+        ConnectionContext activeContext = handshake.clientLogin().createContext(login, vhost, buffer, readingGate);
+        context = activeContext;
+        channels = new ChannelTable(
+                registry,
+                activeContext,
+                this,
+                handshake.negotiatedParameters().channelMax(),
+                config.settleTimeoutMillis());
+        publisherBlock = new PublisherBlocker(registry, activeContext, this::notifyBlocked);
         state = ConnectionState.RUNNING;
         send(new ConnectionMethod.OpenOk());
         LOG.info("connection {} opened: user '{}', vhost '{}'", endpoints.name(), login.user(), vhost.name());
-        handshake.entrance().opened(this, open);
+        handshake.clientLogin().onOpened(this, activeContext);
     }
 
-    private void tellBlocked(@Nullable String reason) {
+    private void notifyBlocked(@Nullable String reason) {
         if (state == ConnectionState.RUNNING && handshake.hasCapability("connection.blocked")) {
             send(reason == null ? new ConnectionMethod.Unblocked() : new ConnectionMethod.Blocked(reason));
         }
     }
 
     @Override
-    public void broken() {
+    public void closeWithInternalError() {
         fail(AmqpException.connection(ReplyCode.INTERNAL_ERROR, "internal error, see the log of the node"));
     }
 
-    private void giveUp(String why) {
-        LOG.warn("connection {} {}; closed", endpoints.name(), why);
+    private void abort(String reason) {
+        LOG.warn("connection {} {}; closed", endpoints.name(), reason);
         socket.close();
     }
 
     @Override
-    public void fail(AmqpException fault) {
+    public void fail(AmqpException error) {
         switch (state) {
             case RUNNING -> {
-                LOG.warn("connection {} failed: {}", endpoints.name(), fault.replyText());
-                close(fault);
+                LOG.warn("connection {} failed: {}", endpoints.name(), error.replyText());
+                close(error);
             }
-            case HANDSHAKE -> drop(Handshake.OUT_OF_TURN + " (" + fault.replyText() + ")");
+            case HANDSHAKE -> drop(Handshake.INCOMPLETE_HANDSHAKE_REASON + " (" + error.replyText() + ")");
             default -> {
                 // the connection is ending already
             }
         }
     }
 
-    private void close(AmqpException fault) {
+    private void close(AmqpException error) {
         state = ConnectionState.CLOSING;
-        endChannels();
-        send(new ConnectionMethod.Close(fault.code().code(), fault.replyText(), fault.classId(), fault.methodId()));
-        reading.closing();
-        closeSoon();
+        closeChannels();
+        send(new ConnectionMethod.Close(error.code().code(), error.replyText(), error.classId(), error.methodId()));
+        readingGate.onClosing();
+        scheduleSocketClose();
     }
 
     @Override
-    public void force(String reason) {
+    public void forceClose(String reason) {
         if (state == ConnectionState.RUNNING) {
             fail(AmqpException.connection(ReplyCode.CONNECTION_FORCED, reason));
         } else if (state != ConnectionState.CLOSING && state != ConnectionState.DROPPED) {
@@ -414,13 +427,13 @@ final class ConnectionHandler
 
     @Override
     public void unblock() {
-        if (block != null) {
-            block.cleared();
+        if (publisherBlock != null) {
+            publisherBlock.onAlarmCleared();
         }
     }
 
     @Override
-    public FrameOutput frames() {
+    public FrameOutput frameOutput() {
         return out;
     }
 
@@ -433,7 +446,11 @@ final class ConnectionHandler
     public void logRefusedBody(String reason) {
         if (!hasLoggedRefusedBody) {
             hasLoggedRefusedBody = true;
-            LOG.warn("connection {} of user '{}' lost a publish: {}", name(), ClientLogin.shown(user()), reason);
+            LOG.warn(
+                    "connection {} of user '{}' lost a publish: {}",
+                    name(),
+                    ClientLogin.sanitizeForLog(user()),
+                    reason);
         }
     }
 
@@ -443,7 +460,7 @@ final class ConnectionHandler
     }
 
     @Override
-    public ReplicationRequestHandler replicates() {
+    public ReplicationRequestHandler markAsReplicationLink() {
         isReplicating = true;
         return replication;
     }
@@ -454,30 +471,31 @@ final class ConnectionHandler
     }
 
     @Override
-    public void released(int channel) {
-        channels().released(channel);
+    public void onChannelReleased(int channel) {
+        channels().onChannelReleased(channel);
     }
 
     @Override
-    public void writable() {
-        if (buffer.takeMore() && (state == ConnectionState.RUNNING || state == ConnectionState.LEAVING)) {
-            channels().writable();
+    public void onWritable() {
+        if (buffer.onSocketWritable()
+                && (state == ConnectionState.RUNNING || state == ConnectionState.CLIENT_CLOSING)) {
+            channels().onWritable();
         }
     }
 
     /** Its unacknowledged deliveries are not requeued meanwhile, so the time is short. */
     @Override
-    public long drainNanos(boolean hasBufferedBytes) {
-        return reading.hasPausedInput(hasBufferedBytes) ? LEAVING_NANOS_MAX : 0;
+    public long drainTimeoutNanos(boolean hasBufferedBytes) {
+        return readingGate.hasPausedInput(hasBufferedBytes) ? CLIENT_CLOSE_TIMEOUT_NANOS : 0;
     }
 
     @Override
-    public ReadingGate reading() {
-        return reading;
+    public ReadingGate readingGate() {
+        return readingGate;
     }
 
     @Override
-    public void disconnected() {
+    public void onDisconnected() {
         if (isBlocked()) {
             LOG.warn(
                     "connection {} closed while blocked by a resource alarm; what it published while blocked is dropped",
@@ -488,23 +506,23 @@ final class ConnectionHandler
         if (state != ConnectionState.DROPPED && channels != null && channels.hasHeldPublishes()) {
             LOG.warn("connection {} closed while its publishes waited; they are dropped", endpoints.name());
         }
-        state = ConnectionState.GONE;
+        state = ConnectionState.DISCONNECTED;
         timeout.cancel();
         heartbeats.stop();
-        held.forget();
-        endChannels();
+        loginDelay.cancel();
+        closeChannels();
         window.close();
         buffer.discard();
-        ConnectionContext was = context;
-        if (was != null) {
-            handshake.entrance().closed(this, was);
+        ConnectionContext closedContext = context;
+        if (closedContext != null) {
+            handshake.clientLogin().onClosed(this, closedContext);
         }
-        gone.complete(null);
+        disconnectFuture.complete(null);
     }
 
     /** Ends the channels and releases the permit of the connection, before the client is told of the close. */
-    private void endChannels() {
-        handshake.entrance().leave();
+    private void closeChannels() {
+        handshake.clientLogin().release();
         if (channels != null) {
             channels.terminate();
         }
@@ -516,13 +534,13 @@ final class ConnectionHandler
     }
 
     @Override
-    public boolean isGone() {
-        return gone.isDone();
+    public boolean isDisconnected() {
+        return disconnectFuture.isDone();
     }
 
     @Override
-    public CompletionStage<Void> gone() {
-        return gone;
+    public CompletionStage<Void> closeFuture() {
+        return disconnectFuture;
     }
 
     @Override
@@ -532,19 +550,20 @@ final class ConnectionHandler
 
     @Override
     public ConnectionStatistics statistics() {
-        String shown = state == ConnectionState.RUNNING ? reading.shown(registry.alarm() != null) : "closing";
+        String displayState =
+                state == ConnectionState.RUNNING ? readingGate.listingState(registry.alarmReason() != null) : "closing";
         return ConnectionStatistics.of(
                 endpoints,
                 context,
-                handshake.agreed(),
+                handshake.negotiatedParameters(),
                 new ConnectionStatistics.ConnectionCounters(
                         connectedAtMillis,
-                        shown,
+                        displayState,
                         channels == null ? 0 : channels.size(),
                         receivedBytes,
-                        decoder.frames(),
+                        decoder.frameCount(),
                         out.sentFrames(),
-                        ConnectionStatistics.PublishMemoryUsage.of(reading, bodies)),
+                        ConnectionStatistics.PublishMemoryUsage.of(readingGate, bodies)),
                 buffer);
     }
 

@@ -28,9 +28,9 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
 
     private static final byte[] EMPTY = new byte[0];
 
-    private final int bodyBytesMax;
+    private final int maxBodyBytes;
     private final IncomingBodies bodies;
-    private final Consumer<AmqpException> refusal;
+    private final Consumer<AmqpException> errorHandler;
     private final Predicate<Message> isDestinationStalled;
     private final PropertyIndex index = new PropertyIndex();
 
@@ -41,23 +41,23 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
     private boolean isPlain;
     private byte[] body = EMPTY;
     private IncomingBodies.Reservation reservation = IncomingBodies.Reservation.NONE;
-    private int announced;
-    private int received;
+    private int expectedBytes;
+    private int receivedBytes;
 
-    /** @param refusal receives the error when there is no memory for a body, or the body times out */
+    /** @param errorHandler receives the error when there is no memory for a body, or the body times out */
     ContentAssembler(
-            int bodyBytesMax,
+            int maxBodyBytes,
             IncomingBodies bodies,
-            Consumer<AmqpException> refusal,
+            Consumer<AmqpException> errorHandler,
             Predicate<Message> isDestinationStalled) {
         this.isDestinationStalled = isDestinationStalled;
-        this.bodyBytesMax = bodyBytesMax;
+        this.maxBodyBytes = maxBodyBytes;
         this.bodies = bodies;
-        this.refusal = refusal;
+        this.errorHandler = errorHandler;
     }
 
     /** Whether the frames of a publish are incomplete. */
-    boolean isOpen() {
+    boolean isAssembling() {
         return method != null;
     }
 
@@ -69,55 +69,56 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
     /** @throws AmqpException when the client sends another method before the content of a publish is complete */
     void checkMethodAllowed() {
         if (method != null) {
-            throw hasHeader ? bodyExpected() : headerExpected("non content header frame");
+            throw hasHeader ? bodyExpectedError() : headerExpectedError("non content header frame");
         }
     }
 
     /** @return the complete publish when the message has no body, otherwise null */
     @Nullable
-    IncomingPublish header(int classId, long bodySize, byte[] properties) {
+    IncomingPublish onHeader(int classId, long bodySize, byte[] properties) {
         if (method == null) {
-            throw methodExpected();
+            throw methodExpectedError();
         } else if (hasHeader) {
-            throw bodyExpected();
+            throw bodyExpectedError();
         } else if (classId != BasicMethod.CLASS_ID) {
-            throw headerExpected("one for class " + classId);
+            throw headerExpectedError("one for class " + classId);
         }
-        String tooLarge = PublishPath.sizeFault("message size", bodySize, bodyBytesMax);
-        if (tooLarge != null) {
+        String sizeError = PublishPath.validateSize("message size", bodySize, maxBodyBytes);
+        if (sizeError != null) {
             method = null;
-            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, tooLarge).at(BasicMethod.CLASS_ID, 40);
+            throw AmqpException.channel(ReplyCode.PRECONDITION_FAILED, sizeError)
+                    .withMethod(BasicMethod.CLASS_ID, 40);
         }
         readProperties(properties);
         hasHeader = true;
-        announced = (int) bodySize;
-        received = 0;
+        expectedBytes = (int) bodySize;
+        receivedBytes = 0;
         body = EMPTY;
-        if (announced == 0) {
+        if (expectedBytes == 0) {
             return finish(method);
         }
-        reservation = bodies.reserve(announced, this);
+        reservation = bodies.reserve(expectedBytes, this);
         return null;
     }
 
     /** @return the complete publish when this was its last body frame, otherwise null */
     @Nullable
-    IncomingPublish body(ByteBuf in, int start, int length) {
+    IncomingPublish onBody(ByteBuf in, int start, int length) {
         if (method == null) {
-            throw methodExpected();
+            throw methodExpectedError();
         } else if (!hasHeader) {
-            throw headerExpected("non content header frame");
+            throw headerExpectedError("non content header frame");
         }
-        if (length > announced - received) {
-            throw bodyExpected();
+        if (length > expectedBytes - receivedBytes) {
+            throw bodyExpectedError();
         }
-        if (length > body.length - received) {
-            body = Arrays.copyOf(body, Math.min(announced, Math.max(body.length * 2, received + length)));
+        if (length > body.length - receivedBytes) {
+            body = Arrays.copyOf(body, Math.min(expectedBytes, Math.max(body.length * 2, receivedBytes + length)));
         }
-        in.getBytes(start, body, received, length);
-        received += length;
+        in.getBytes(start, body, receivedBytes, length);
+        receivedBytes += length;
         reservation.onReceived(length);
-        return received == announced ? finish(method) : null;
+        return receivedBytes == expectedBytes ? finish(method) : null;
     }
 
     @Override
@@ -129,29 +130,30 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
 
     @Override
     public void onBodyTimedOut(String reason) {
-        refusal.accept(
-                AmqpException.channel(ReplyCode.PRECONDITION_FAILED, reason).at(BasicMethod.CLASS_ID, 40));
+        errorHandler.accept(
+                AmqpException.channel(ReplyCode.PRECONDITION_FAILED, reason).withMethod(BasicMethod.CLASS_ID, 40));
     }
 
     @Override
-    public void bodyGranted() {
-        if (method != null && hasHeader && body.length < announced) {
-            body = received == 0 ? new byte[announced] : Arrays.copyOf(body, announced);
+    public void onBodyGranted() {
+        if (method != null && hasHeader && body.length < expectedBytes) {
+            body = receivedBytes == 0 ? new byte[expectedBytes] : Arrays.copyOf(body, expectedBytes);
         }
     }
 
     @Override
-    public void bodyRefused() {
-        refusal.accept(AmqpException.channel(
+    public void onBodyRefused() {
+        errorHandler.accept(AmqpException.channel(
                         ReplyCode.CONTENT_TOO_LARGE,
-                        "not enough memory for a message body of " + announced + " bytes at present, try again later")
-                .at(BasicMethod.CLASS_ID, 40));
+                        "not enough memory for a message body of " + expectedBytes
+                                + " bytes at present, try again later")
+                .withMethod(BasicMethod.CLASS_ID, 40));
     }
 
     private void releaseReservation() {
-        IncomingBodies.Reservation was = reservation;
+        IncomingBodies.Reservation previous = reservation;
         reservation = IncomingBodies.Reservation.NONE;
-        was.release();
+        previous.release();
     }
 
     /** Discards an incomplete message. */
@@ -181,30 +183,30 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
             index.checkHeaders();
         } catch (FieldTableException e) {
             throw AmqpException.connection(ReplyCode.SYNTAX_ERROR, String.valueOf(e.getMessage()))
-                    .at(BasicMethod.CLASS_ID, 40);
+                    .withMethod(BasicMethod.CLASS_ID, 40);
         }
         isPersistent = index.octet(Property.DELIVERY_MODE) == 2;
         isPlain = !index.has(Property.EXPIRATION)
                 && !index.has(Property.USER_ID)
                 && !index.has(Property.HEADERS)
-                && !DirectReplies.isAskedFor(index);
+                && !DirectReplies.usesDirectReplyTo(index);
         header = bytes;
     }
 
-    private static AmqpException methodExpected() {
+    private static AmqpException methodExpectedError() {
         return AmqpException.connection(
                 ReplyCode.UNEXPECTED_FRAME, "expected method frame, got non method frame instead");
     }
 
-    private static AmqpException bodyExpected() {
+    private static AmqpException bodyExpectedError() {
         return AmqpException.connection(
                         ReplyCode.UNEXPECTED_FRAME, "expected content body, got non content body frame instead")
-                .at(BasicMethod.CLASS_ID, 40);
+                .withMethod(BasicMethod.CLASS_ID, 40);
     }
 
-    private static AmqpException headerExpected(String got) {
+    private static AmqpException headerExpectedError(String actual) {
         return AmqpException.connection(
-                        ReplyCode.UNEXPECTED_FRAME, "expected content header for class 60, got " + got + " instead")
-                .at(BasicMethod.CLASS_ID, 40);
+                        ReplyCode.UNEXPECTED_FRAME, "expected content header for class 60, got " + actual + " instead")
+                .withMethod(BasicMethod.CLASS_ID, 40);
     }
 }

@@ -23,15 +23,15 @@ record Credentials(String user, byte[] password) {
         if (response.length == 0 || response[0] != 0) {
             return null;
         }
-        int second = 1;
-        while (second < response.length && response[second] != 0) {
-            second++;
+        int separatorIndex = 1;
+        while (separatorIndex < response.length && response[separatorIndex] != 0) {
+            separatorIndex++;
         }
-        if (second == response.length) {
+        if (separatorIndex == response.length) {
             return null;
         }
-        String user = new String(response, 1, second - 1, StandardCharsets.UTF_8);
-        return new Credentials(user, Arrays.copyOfRange(response, second + 1, response.length));
+        String user = new String(response, 1, separatorIndex - 1, StandardCharsets.UTF_8);
+        return new Credentials(user, Arrays.copyOfRange(response, separatorIndex + 1, response.length));
     }
 
     /** A field table with LOGIN and PASSWORD, without its length. */

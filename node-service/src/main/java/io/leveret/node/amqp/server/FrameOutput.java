@@ -11,62 +11,63 @@ import io.netty.buffer.ByteBuf;
 /** Encodes the frames of one connection into its {@link SendBuffer}. Used on the connection's event loop. */
 final class FrameOutput {
     private final SendBuffer out;
-    private int payloadBytesMax = FrameEncoder.payloadBytesMax(4096);
+    private int maxPayloadBytes = FrameEncoder.maxPayloadBytes(4096);
     private long sentFrames;
 
     FrameOutput(SendBuffer out) {
         this.out = out;
     }
 
-    void setFrameBytesMax(int frameBytesMax) {
-        payloadBytesMax = FrameEncoder.payloadBytesMax(frameBytesMax);
+    void setMaxFrameBytes(int maxFrameBytes) {
+        maxPayloadBytes = FrameEncoder.maxPayloadBytes(maxFrameBytes);
     }
 
     long sentFrames() {
         return sentFrames;
     }
 
-    void method(int channel, Method method) {
-        FrameEncoder.writeMethod(out.open(), channel, method);
+    void writeMethod(int channel, Method method) {
+        FrameEncoder.writeMethod(out.openBuffer(), channel, method);
         sentFrames++;
-        out.written();
+        out.onFrameWritten();
     }
 
-    void heartbeat() {
-        FrameEncoder.writeHeartbeat(out.open());
+    void writeHeartbeat() {
+        FrameEncoder.writeHeartbeat(out.openBuffer());
         sentFrames++;
-        out.written();
+        out.onFrameWritten();
     }
 
     /** A method with a message. */
-    void content(int channel, Method method, Message message) {
-        FrameEncoder.writeMethod(out.open(), channel, method);
-        content(channel, message);
+    void writeContent(int channel, Method method, Message message) {
+        FrameEncoder.writeMethod(out.openBuffer(), channel, method);
+        writeContent(channel, message);
     }
 
-    void deliver(DeliverTemplate template, int channel, long deliveryTag, boolean isRedelivered, Message message) {
-        template.write(out.open(message.memoryBytes()), deliveryTag, isRedelivered, message);
-        content(channel, message);
+    void writeDelivery(
+            DeliverTemplate template, int channel, long deliveryTag, boolean isRedelivered, Message message) {
+        template.write(out.openBuffer(message.memoryBytes()), deliveryTag, isRedelivered, message);
+        writeContent(channel, message);
     }
 
-    private void content(int channel, Message message) {
-        FrameEncoder.writeHeader(out.open(), channel, CcHeaders.shown(message));
+    private void writeContent(int channel, Message message) {
+        FrameEncoder.writeHeader(out.openBuffer(), channel, CcHeaders.withoutBcc(message));
         sentFrames += 2;
         byte[] body = message.body();
         if (body.length >= SendBuffer.LARGE_BODY_BYTES) {
-            out.stream(body.length, (into, at) -> writeBody(into, channel, body, at));
+            out.streamBody(body.length, (target, offset) -> writeBody(target, channel, body, offset));
         } else {
-            for (int at = 0; at < body.length; out.written()) {
-                at = writeBody(out.open(), channel, body, at);
+            for (int offset = 0; offset < body.length; out.onFrameWritten()) {
+                offset = writeBody(out.openBuffer(), channel, body, offset);
             }
         }
-        out.written();
+        out.onFrameWritten();
     }
 
-    private int writeBody(ByteBuf into, int channel, byte[] body, int at) {
-        int length = Math.min(payloadBytesMax, body.length - at);
-        FrameEncoder.writeBody(into, channel, body, at, length);
+    private int writeBody(ByteBuf target, int channel, byte[] body, int offset) {
+        int length = Math.min(maxPayloadBytes, body.length - offset);
+        FrameEncoder.writeBody(target, channel, body, offset, length);
         sentFrames++;
-        return at + length;
+        return offset + length;
     }
 }

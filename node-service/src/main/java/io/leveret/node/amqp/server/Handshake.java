@@ -26,21 +26,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class Handshake implements ClientLogin.LoginCallback {
 
-    static final String OUT_OF_TURN = "did not complete the AMQP handshake";
+    static final String INCOMPLETE_HANDSHAKE_REASON = "did not complete the AMQP handshake";
 
-    private static final String CLOSE_ON_FAILURE = "authentication_failure_close";
+    private static final String AUTH_FAILURE_CLOSE_CAPABILITY = "authentication_failure_close";
     private static final String EXTERNAL = "EXTERNAL";
-    private static final int FRAME_BYTES_MIN = 4096;
+    private static final int MIN_FRAME_BYTES = 4096;
 
     private final AmqpServerConfig config;
     private final VirtualHosts vhosts;
-    private final ClientLogin entrance;
+    private final ClientLogin clientLogin;
     private final Host host;
     private Step step = Step.START_OK;
     private String mechanism = "";
     private Map<String, @Nullable Object> clientProperties = Map.of();
-    private int channelMax;
-    private int frameBytesMax;
+    private int maxChannel;
+    private int maxFrameBytes;
     private int heartbeatSeconds;
 
     @Nullable
@@ -57,11 +57,11 @@ final class Handshake implements ClientLogin.LoginCallback {
         /** False once the connection is open, or has ended. */
         boolean isInHandshake();
 
-        /** Closes the socket after a delay, without an answer. @param why what the client did, for the log */
-        void drop(String why);
+        /** Closes the socket after a delay, without an answer. @param reason what the client did, for the log */
+        void drop(String reason);
 
         /** Closes the connection with connection.close. */
-        void refuse(AmqpException fault);
+        void refuse(AmqpException error);
 
         /**
          * Closes the connection after a failed login: with connection.close, or without an answer when the fault is
@@ -69,11 +69,11 @@ final class Handshake implements ClientLogin.LoginCallback {
          *
          * @param user empty when the client named none
          */
-        void refuseLogin(String user, String why, @Nullable AmqpException fault);
+        void refuseLogin(String user, String reason, @Nullable AmqpException error);
 
-        void tuned(int frameBytesMax, int heartbeatSeconds);
+        void onTuned(int maxFrameBytes, int heartbeatSeconds);
 
-        void opened(Login login, VirtualHost vhost);
+        void onOpened(Login login, VirtualHost vhost);
     }
 
     private enum Step {
@@ -86,7 +86,7 @@ final class Handshake implements ClientLogin.LoginCallback {
     Handshake(AmqpServerConfig config, ClientServer server, Host host) {
         this.config = config;
         this.vhosts = server.services().vhosts();
-        this.entrance = new ClientLogin(server, host.endpoints(), host.executor(), this);
+        this.clientLogin = new ClientLogin(server, host.endpoints(), host.executor(), this);
         this.host = host;
     }
 
@@ -111,7 +111,7 @@ final class Handshake implements ClientLogin.LoginCallback {
         } else if (step == Step.OPEN && method instanceof ConnectionMethod.Open open) {
             open(open.virtualHost());
         } else {
-            host.drop(OUT_OF_TURN);
+            host.drop(INCOMPLETE_HANDSHAKE_REASON);
         }
     }
 
@@ -126,36 +126,37 @@ final class Handshake implements ClientLogin.LoginCallback {
         boolean isOffered = config.mechanisms().contains(mechanism);
         if (isOffered && mechanism.equals(EXTERNAL) && host.endpoints().tls() != null) {
             String user = certificateUser();
-            entrance.logIn(mechanism, user, null, found -> loggedIn(user, found));
+            clientLogin.logIn(mechanism, user, null, authenticated -> onLoginResult(user, authenticated));
         } else {
             Credentials credentials = isOffered ? Credentials.read(mechanism, startOk.response()) : null;
             if (credentials == null) {
-                entrance.failedWithoutUser();
+                clientLogin.recordFailureWithoutUser();
                 host.refuseLogin(
                         "",
-                        "cannot log in by mechanism '" + ClientLogin.shown(mechanism)
+                        "cannot log in by mechanism '" + ClientLogin.sanitizeForLog(mechanism)
                                 + "', or its response is malformed",
                         null);
                 return;
             }
             String user = credentials.user();
-            entrance.logIn(mechanism, user, credentials.password(), found -> loggedIn(user, found));
+            clientLogin.logIn(
+                    mechanism, user, credentials.password(), authenticated -> onLoginResult(user, authenticated));
         }
     }
 
-    private void loggedIn(String user, @Nullable Login found) {
-        if (found != null) {
-            login = found;
+    private void onLoginResult(String user, @Nullable Login authenticated) {
+        if (authenticated != null) {
+            login = authenticated;
             step = Step.TUNE_OK;
             host.send(new ConnectionMethod.Tune(
-                    config.channelMax(), AmqpServerConfig.FRAME_BYTES_MAX, config.heartbeatSeconds()));
+                    config.channelMax(), AmqpServerConfig.MAX_FRAME_BYTES, config.heartbeatSeconds()));
             return;
         }
-        String why = "failed to log in as user '" + ClientLogin.shown(user) + "' by " + mechanism;
+        String reason = "failed to log in as user '" + ClientLogin.sanitizeForLog(user) + "' by " + mechanism;
         host.refuseLogin(
                 user,
-                why,
-                !hasCapability(CLOSE_ON_FAILURE)
+                reason,
+                !hasCapability(AUTH_FAILURE_CLOSE_CAPABILITY)
                         ? null
                         : AmqpException.connection(
                                 ReplyCode.ACCESS_REFUSED,
@@ -164,33 +165,33 @@ final class Handshake implements ClientLogin.LoginCallback {
     }
 
     private void tune(ConnectionMethod.TuneOk tuneOk) {
-        boolean isFrameFine =
-                tuneOk.frameMax() >= FRAME_BYTES_MIN && tuneOk.frameMax() <= AmqpServerConfig.FRAME_BYTES_MAX;
-        boolean isChannelFine = tuneOk.channelMax() >= 1 && tuneOk.channelMax() <= config.channelMax();
-        if (!isFrameFine || !isChannelFine) {
+        boolean isFrameMaxValid =
+                tuneOk.frameMax() >= MIN_FRAME_BYTES && tuneOk.frameMax() <= AmqpServerConfig.MAX_FRAME_BYTES;
+        boolean isChannelMaxValid = tuneOk.channelMax() >= 1 && tuneOk.channelMax() <= config.channelMax();
+        if (!isFrameMaxValid || !isChannelMaxValid) {
             host.drop("asked for frame_max=" + tuneOk.frameMax() + ", channel_max=" + tuneOk.channelMax()
                     + ", which is outside the server's limits");
             return;
         }
-        channelMax = tuneOk.channelMax();
-        frameBytesMax = tuneOk.frameMax();
+        maxChannel = tuneOk.channelMax();
+        maxFrameBytes = tuneOk.frameMax();
         heartbeatSeconds = tuneOk.heartbeat();
         step = Step.OPEN;
-        host.tuned(frameBytesMax, heartbeatSeconds);
+        host.onTuned(maxFrameBytes, heartbeatSeconds);
     }
 
-    private void open(String name) {
+    private void open(String vhostName) {
         step = Step.WAITING;
-        Login who = Objects.requireNonNull(login, "opening without a login");
-        entrance.enter(who, name, clientProperties, vhost -> host.opened(who, vhost));
+        Login currentLogin = Objects.requireNonNull(login, "opening without a login");
+        clientLogin.openVhost(currentLogin, vhostName, clientProperties, vhost -> host.onOpened(currentLogin, vhost));
     }
 
-    ClientLogin entrance() {
-        return entrance;
+    ClientLogin clientLogin() {
+        return clientLogin;
     }
 
     @Override
-    public boolean isEntering() {
+    public boolean isAwaitingAdmission() {
         return host.isInHandshake();
     }
 
@@ -202,13 +203,13 @@ final class Handshake implements ClientLogin.LoginCallback {
             case NOT_ALLOWED -> ReplyCode.NOT_ALLOWED;
             case INTERNAL_ERROR -> ReplyCode.INTERNAL_ERROR;
         };
-        AmqpException fault = AmqpException.connection(code, reason);
-        host.refuse(login == null ? fault : fault.at(ConnectionMethod.CLASS_ID, 40));
+        AmqpException error = AmqpException.connection(code, reason);
+        host.refuse(login == null ? error : error.withMethod(ConnectionMethod.CLASS_ID, 40));
     }
 
     @Override
-    public void failed(Throwable thrown) {
-        host.refuse(AmqpExceptionTranslator.translate(thrown));
+    public void onLoginError(Throwable cause) {
+        host.refuse(AmqpExceptionTranslator.translate(cause));
     }
 
     /** Whether the client has announced this capability. */
@@ -227,8 +228,8 @@ final class Handshake implements ClientLogin.LoginCallback {
         return "py-amqp".equals(clientProperties.get("product"));
     }
 
-    ConnectionStatistics.NegotiatedParameters agreed() {
+    ConnectionStatistics.NegotiatedParameters negotiatedParameters() {
         return new ConnectionStatistics.NegotiatedParameters(
-                mechanism, clientProperties, channelMax, frameBytesMax, heartbeatSeconds);
+                mechanism, clientProperties, maxChannel, maxFrameBytes, heartbeatSeconds);
     }
 }

@@ -37,54 +37,58 @@ record MethodDispatcher(
     private static final Map<Class<?>, BiConsumer<MethodDispatcher, Method>> HANDLERS = new IdentityHashMap<>();
 
     static {
-        on(ChannelMethod.Open.class, (to, method) -> {
+        register(ChannelMethod.Open.class, (dispatcher, method) -> {
             throw AmqpException.connection(ReplyCode.CHANNEL_ERROR, "second 'channel.open' seen");
         });
-        on(ChannelMethod.Flow.class, MethodDispatcher::flow);
-        on(ChannelMethod.Close.class, (to, method) -> to.close.run());
-        on(AccessMethod.Request.class, (to, method) -> to.channel.send(new AccessMethod.RequestOk(1)));
-        on(ExchangeMethod.Declare.class, (to, method) -> to.topology.declareExchange(method));
-        on(ExchangeMethod.Delete.class, (to, method) -> to.topology.deleteExchange(method));
-        on(ExchangeMethod.Bind.class, (to, method) -> to.topology.bindExchange(method));
-        on(ExchangeMethod.Unbind.class, (to, method) -> to.topology.unbindExchange(method));
-        on(QueueMethod.Declare.class, (to, method) -> to.topology.declareQueue(method));
-        on(QueueMethod.Bind.class, (to, method) -> to.topology.bindQueue(method));
-        on(QueueMethod.Unbind.class, (to, method) -> to.topology.unbindQueue(method));
-        on(QueueMethod.Purge.class, (to, method) -> to.topology.purgeQueue(method));
-        on(QueueMethod.Delete.class, (to, method) -> to.topology.deleteQueue(method));
-        on(BasicMethod.Qos.class, MethodDispatcher::qos);
-        on(BasicMethod.Consume.class, MethodDispatcher::consume);
-        on(BasicMethod.Cancel.class, MethodDispatcher::cancel);
+        register(ChannelMethod.Flow.class, MethodDispatcher::handleFlow);
+        register(ChannelMethod.Close.class, (dispatcher, method) -> dispatcher.close.run());
+        register(
+                AccessMethod.Request.class,
+                (dispatcher, method) -> dispatcher.channel.send(new AccessMethod.RequestOk(1)));
+        register(ExchangeMethod.Declare.class, (dispatcher, method) -> dispatcher.topology.declareExchange(method));
+        register(ExchangeMethod.Delete.class, (dispatcher, method) -> dispatcher.topology.deleteExchange(method));
+        register(ExchangeMethod.Bind.class, (dispatcher, method) -> dispatcher.topology.bindExchange(method));
+        register(ExchangeMethod.Unbind.class, (dispatcher, method) -> dispatcher.topology.unbindExchange(method));
+        register(QueueMethod.Declare.class, (dispatcher, method) -> dispatcher.topology.declareQueue(method));
+        register(QueueMethod.Bind.class, (dispatcher, method) -> dispatcher.topology.bindQueue(method));
+        register(QueueMethod.Unbind.class, (dispatcher, method) -> dispatcher.topology.unbindQueue(method));
+        register(QueueMethod.Purge.class, (dispatcher, method) -> dispatcher.topology.purgeQueue(method));
+        register(QueueMethod.Delete.class, (dispatcher, method) -> dispatcher.topology.deleteQueue(method));
+        register(BasicMethod.Qos.class, MethodDispatcher::handleQos);
+        register(BasicMethod.Consume.class, MethodDispatcher::handleConsume);
+        register(BasicMethod.Cancel.class, MethodDispatcher::handleCancel);
         // Any other publish goes to the publisher with its content.
-        on(BasicMethod.Publish.class, (to, method) -> {
+        register(BasicMethod.Publish.class, (dispatcher, method) -> {
             throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
         });
-        on(BasicMethod.Get.class, MethodDispatcher::get);
-        on(BasicMethod.Ack.class, MethodDispatcher::ack);
-        on(BasicMethod.Reject.class, MethodDispatcher::reject);
-        on(BasicMethod.Nack.class, MethodDispatcher::nack);
-        on(BasicMethod.Recover.class, MethodDispatcher::recover);
-        on(BasicMethod.RecoverAsync.class, (to, method) -> to.requeueAll(method.isRequeue()));
-        on(ConfirmMethod.Select.class, MethodDispatcher::selectConfirms);
-        on(
+        register(BasicMethod.Get.class, MethodDispatcher::handleGet);
+        register(BasicMethod.Ack.class, MethodDispatcher::handleAck);
+        register(BasicMethod.Reject.class, MethodDispatcher::handleReject);
+        register(BasicMethod.Nack.class, MethodDispatcher::handleNack);
+        register(BasicMethod.Recover.class, MethodDispatcher::handleRecover);
+        register(BasicMethod.RecoverAsync.class, (dispatcher, method) -> dispatcher.requeueAll(method.isRequeue()));
+        register(ConfirmMethod.Select.class, MethodDispatcher::handleConfirmSelect);
+        register(
                 TxMethod.Select.class,
-                (to, method) -> to.transaction.select(() -> to.channel.send(new TxMethod.SelectOk())));
-        on(
+                (dispatcher, method) ->
+                        dispatcher.transaction.select(() -> dispatcher.channel.send(new TxMethod.SelectOk())));
+        register(
                 TxMethod.Commit.class,
-                (to, method) -> to.transaction.commit(() -> to.channel.send(new TxMethod.CommitOk())));
-        on(TxMethod.Rollback.class, (to, method) -> to.rollback());
-        on(ReplicationMethod.class, (to, method) -> to.replication.take(method));
+                (dispatcher, method) ->
+                        dispatcher.transaction.commit(() -> dispatcher.channel.send(new TxMethod.CommitOk())));
+        register(TxMethod.Rollback.class, (dispatcher, method) -> dispatcher.handleRollback());
+        register(ReplicationMethod.class, (dispatcher, method) -> dispatcher.replication.onFragment(method));
         // The server waits for none of these. A close-ok answers the close of an earlier channel with the same number.
-        on(ChannelMethod.FlowOk.class, (to, method) -> {});
-        on(ChannelMethod.CloseOk.class, (to, method) -> {});
-        on(BasicMethod.CancelOk.class, (to, method) -> {});
+        register(ChannelMethod.FlowOk.class, (dispatcher, method) -> {});
+        register(ChannelMethod.CloseOk.class, (dispatcher, method) -> {});
+        register(BasicMethod.CancelOk.class, (dispatcher, method) -> {});
     }
 
-    private static <M extends Method> void on(Class<M> type, BiConsumer<MethodDispatcher, M> handler) {
-        HANDLERS.put(type, (to, method) -> handler.accept(to, type.cast(method)));
+    private static <M extends Method> void register(Class<M> type, BiConsumer<MethodDispatcher, M> handler) {
+        HANDLERS.put(type, (dispatcher, method) -> handler.accept(dispatcher, type.cast(method)));
     }
 
-    void run(Method method) {
+    void dispatch(Method method) {
         BiConsumer<MethodDispatcher, Method> handler = HANDLERS.get(method.getClass());
         if (handler == null) {
             throw AmqpException.connection(ReplyCode.COMMAND_INVALID, "unimplemented method");
@@ -92,28 +96,28 @@ record MethodDispatcher(
         handler.accept(this, method);
     }
 
-    private void flow(ChannelMethod.Flow method) {
+    private void handleFlow(ChannelMethod.Flow method) {
         if (!method.isActive()) {
             throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "active=false");
         }
         channel.send(new ChannelMethod.FlowOk(true));
     }
 
-    private void qos(BasicMethod.Qos method) {
+    private void handleQos(BasicMethod.Qos method) {
         if (method.prefetchSize() != 0) {
             throw AmqpException.connection(
                     ReplyCode.NOT_IMPLEMENTED,
                     "prefetch_size!=0 (" + Integer.toUnsignedString(method.prefetchSize()) + ")");
         }
         if (method.isGlobal() || connection.handshake().isQosPerChannel()) {
-            consumers.limitChannel(method.prefetchCount(), method.isGlobal());
+            consumers.setChannelPrefetch(method.prefetchCount(), method.isGlobal());
         } else {
-            consumers.limitEach(method.prefetchCount());
+            consumers.setConsumerPrefetch(method.prefetchCount());
         }
         channel.send(new BasicMethod.QosOk());
     }
 
-    private void consume(BasicMethod.Consume method) {
+    private void handleConsume(BasicMethod.Consume method) {
         consumers.consume(
                 new ChannelConsumers.ConsumeRequest(
                         channel.resolveQueue(method.queue()),
@@ -121,48 +125,52 @@ record MethodDispatcher(
                         method.isNoAck(),
                         method.isExclusive(),
                         method.arguments()),
-                tag -> answer(method.isNoWait(), new BasicMethod.ConsumeOk(tag)));
+                tag -> replyUnlessNoWait(method.isNoWait(), new BasicMethod.ConsumeOk(tag)));
     }
 
-    private void answer(boolean isNoWait, Method answer) {
+    private void replyUnlessNoWait(boolean isNoWait, Method reply) {
         if (!isNoWait) {
-            channel.send(answer);
+            channel.send(reply);
         }
     }
 
-    private void cancel(BasicMethod.Cancel method) {
+    private void handleCancel(BasicMethod.Cancel method) {
         String tag = method.consumerTag();
-        consumers.cancel(tag, () -> answer(method.isNoWait(), new BasicMethod.CancelOk(tag)));
+        consumers.cancel(tag, () -> replyUnlessNoWait(method.isNoWait(), new BasicMethod.CancelOk(tag)));
     }
 
-    private void get(BasicMethod.Get method) {
-        consumers.get(channel.resolveQueue(method.queue()), method.isNoAck(), got -> {
-            if (got == null) {
+    private void handleGet(BasicMethod.Get method) {
+        consumers.get(channel.resolveQueue(method.queue()), method.isNoAck(), result -> {
+            if (result == null) {
                 channel.send(new BasicMethod.GetEmpty());
             } else {
-                Message message = got.message();
+                Message message = result.message();
                 channel.send(
                         new BasicMethod.GetOk(
-                                got.tag(), got.isRedelivered(), message.exchange(), message.routingKey(), got.ready()),
+                                result.tag(),
+                                result.isRedelivered(),
+                                message.exchange(),
+                                message.routingKey(),
+                                result.ready()),
                         message);
             }
         });
     }
 
-    private void ack(BasicMethod.Ack method) {
+    private void handleAck(BasicMethod.Ack method) {
         consumers.settle(method.deliveryTag(), method.isMultiple(), Settlement.ACK);
     }
 
-    private void reject(BasicMethod.Reject method) {
+    private void handleReject(BasicMethod.Reject method) {
         consumers.settle(method.deliveryTag(), false, method.isRequeue() ? Settlement.REQUEUE : Settlement.REJECT);
     }
 
-    private void nack(BasicMethod.Nack method) {
+    private void handleNack(BasicMethod.Nack method) {
         consumers.settle(
                 method.deliveryTag(), method.isMultiple(), method.isRequeue() ? Settlement.REQUEUE : Settlement.REJECT);
     }
 
-    private void recover(BasicMethod.Recover method) {
+    private void handleRecover(BasicMethod.Recover method) {
         requeueAll(method.isRequeue());
         channel.send(new BasicMethod.RecoverOk());
     }
@@ -174,12 +182,12 @@ record MethodDispatcher(
         consumers.recover();
     }
 
-    private void selectConfirms(ConfirmMethod.Select method) {
-        publisher.select();
-        answer(method.isNoWait(), new ConfirmMethod.SelectOk());
+    private void handleConfirmSelect(ConfirmMethod.Select method) {
+        publisher.enableConfirms();
+        replyUnlessNoWait(method.isNoWait(), new ConfirmMethod.SelectOk());
     }
 
-    private void rollback() {
+    private void handleRollback() {
         transaction.rollback();
         channel.send(new TxMethod.RollbackOk());
     }

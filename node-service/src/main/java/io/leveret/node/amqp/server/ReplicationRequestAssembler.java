@@ -7,14 +7,14 @@ import io.leveret.node.clients.ConnectionContext;
 import java.io.ByteArrayOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Joins the parts of a replication request, and sends its answer. Used on the connection's event loop. Bound: {@link #BYTES_MAX}. */
+/** Joins the parts of a replication request, and sends its answer. Used on the connection's event loop. Bound: {@link #MAX_REQUEST_BYTES}. */
 final class ReplicationRequestAssembler {
-    private static final int BYTES_MAX = 32 << 20;
+    private static final int MAX_REQUEST_BYTES = 32 << 20;
 
     private final AmqpChannelContext channel;
     private final ConnectionContext context;
     private final AmqpConnection connection;
-    private @Nullable ByteArrayOutputStream request;
+    private @Nullable ByteArrayOutputStream partialRequest;
 
     ReplicationRequestAssembler(AmqpChannelContext channel, ConnectionContext context, AmqpConnection connection) {
         this.connection = connection;
@@ -22,23 +22,24 @@ final class ReplicationRequestAssembler {
         this.context = context;
     }
 
-    void take(ReplicationMethod part) {
-        context.rights().enter(context.vhost().name());
-        context.rights().administer("replication");
-        ReplicationRequestHandler replication = connection.replicates();
-        ByteArrayOutputStream begun = request == null ? new ByteArrayOutputStream() : request;
-        request = null;
-        if (begun.size() + part.bytes().length > BYTES_MAX) {
+    void onFragment(ReplicationMethod fragment) {
+        context.permissionChecker().checkVhostAccess(context.vhost().name());
+        context.permissionChecker().checkAdministrator("replication");
+        ReplicationRequestHandler handler = connection.markAsReplicationLink();
+        ByteArrayOutputStream buffer = partialRequest == null ? new ByteArrayOutputStream() : partialRequest;
+        partialRequest = null;
+        if (buffer.size() + fragment.bytes().length > MAX_REQUEST_BYTES) {
             throw AmqpException.channel(
-                    ReplyCode.PRECONDITION_FAILED, "a replication request has more than " + BYTES_MAX + " bytes");
+                    ReplyCode.PRECONDITION_FAILED,
+                    "a replication request has more than " + MAX_REQUEST_BYTES + " bytes");
         }
-        begun.writeBytes(part.bytes());
-        if (part.isLast()) {
+        buffer.writeBytes(fragment.bytes());
+        if (fragment.isLast()) {
             channel.await(
-                    replication.answer(context.vhost().name(), begun.toByteArray()),
-                    answer -> ReplicationMethod.partsOf(answer).forEach(channel::send));
+                    handler.handle(context.vhost().name(), buffer.toByteArray()),
+                    response -> ReplicationMethod.split(response).forEach(channel::send));
         } else {
-            request = begun;
+            partialRequest = buffer;
         }
     }
 }

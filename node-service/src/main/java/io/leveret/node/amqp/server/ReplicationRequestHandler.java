@@ -6,5 +6,5 @@ import java.util.concurrent.CompletionStage;
 /** Answers the requests that another cluster sends over an AMQP connection. Any thread; must not block. */
 @FunctionalInterface
 public interface ReplicationRequestHandler {
-    CompletionStage<byte[]> answer(VhostName vhost, byte[] request);
+    CompletionStage<byte[]> handle(VhostName vhost, byte[] request);
 }

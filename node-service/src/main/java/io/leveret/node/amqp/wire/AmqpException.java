@@ -8,8 +8,8 @@ import java.util.Arrays;
  * connection.close.
  */
 public final class AmqpException extends RuntimeException {
-    private static final int TEXT_BYTES_MAX = 255;
-    private static final int TEXT_BYTES_KEPT = 252;
+    private static final int MAX_TEXT_BYTES = 255;
+    private static final int TRUNCATED_TEXT_BYTES = 252;
 
     private final Scope scope;
     private final ReplyCode code;
@@ -38,7 +38,7 @@ public final class AmqpException extends RuntimeException {
     }
 
     /** The same error, caused by this method. */
-    public AmqpException at(int newClassId, int newMethodId) {
+    public AmqpException withMethod(int newClassId, int newMethodId) {
         return new AmqpException(scope, code, reason(), newClassId, newMethodId);
     }
 
@@ -62,10 +62,10 @@ public final class AmqpException extends RuntimeException {
     public String replyText() {
         String text = code.name() + " - " + reason();
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        if (utf8.length <= TEXT_BYTES_MAX) {
+        if (utf8.length <= MAX_TEXT_BYTES) {
             return text;
         }
-        int end = TEXT_BYTES_KEPT;
+        int end = TRUNCATED_TEXT_BYTES;
         while ((utf8[end] & 0xc0) == 0x80) {
             end--; // does not cut a character in two
         }

@@ -106,8 +106,8 @@ public sealed interface BasicMethod extends Method {
 
         static Publish read(MethodReader in) {
             in.shortInt();
-            String exchange = in.name();
-            String routingKey = in.name();
+            String exchange = in.cachedShortString();
+            String routingKey = in.cachedShortString();
             int bits = in.octet();
             return new Publish(exchange, routingKey, (bits & 1) != 0, (bits & 2) != 0);
         }

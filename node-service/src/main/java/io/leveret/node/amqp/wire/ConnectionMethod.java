@@ -84,10 +84,10 @@ public sealed interface ConnectionMethod extends Method {
     /** Server: the limits that it offers. */
     record Tune(int channelMax, int frameMax, int heartbeat) implements ConnectionMethod {
         static Tune read(MethodReader in) {
-            int channelMax = in.shortInt();
-            int frameMax = in.longInt();
+            int maxChannel = in.shortInt();
+            int maxFrame = in.longInt();
             int heartbeat = in.shortInt();
-            return new Tune(channelMax, frameMax, heartbeat);
+            return new Tune(maxChannel, maxFrame, heartbeat);
         }
 
         @Override
@@ -101,10 +101,10 @@ public sealed interface ConnectionMethod extends Method {
     /** Client: the limits that it has chosen. */
     record TuneOk(int channelMax, int frameMax, int heartbeat) implements ConnectionMethod {
         static TuneOk read(MethodReader in) {
-            int channelMax = in.shortInt();
-            int frameMax = in.longInt();
+            int maxChannel = in.shortInt();
+            int maxFrame = in.longInt();
             int heartbeat = in.shortInt();
-            return new TuneOk(channelMax, frameMax, heartbeat);
+            return new TuneOk(maxChannel, maxFrame, heartbeat);
         }
 
         @Override

@@ -28,22 +28,33 @@ public final class DeliverTemplate {
             routingKey = message.routingKey();
             frame = encode();
         }
-        int at = FrameType.HEAD_BYTES + Integer.BYTES + 1 + consumerTag.length;
-        frame.putLong(at, deliveryTag).put(at + Long.BYTES, (byte) (isRedelivered ? 1 : 0));
+        int tagOffset = FrameType.FRAME_HEADER_BYTES + Integer.BYTES + 1 + consumerTag.length;
+        frame.putLong(tagOffset, deliveryTag).put(tagOffset + Long.BYTES, (byte) (isRedelivered ? 1 : 0));
         out.writeBytes(frame.array(), frame.arrayOffset(), frame.capacity());
     }
 
     private ByteBuffer encode() {
-        byte[] first = exchange.getBytes(StandardCharsets.UTF_8);
-        byte[] second = routingKey.getBytes(StandardCharsets.UTF_8);
-        int payload = Integer.BYTES + 1 + consumerTag.length + Long.BYTES + 1 + 1 + first.length + 1 + second.length;
-        ByteBuffer bytes = ByteBuffer.allocate(FrameType.OVERHEAD_BYTES + payload);
+        byte[] exchangeBytes = exchange.getBytes(StandardCharsets.UTF_8);
+        byte[] routingKeyBytes = routingKey.getBytes(StandardCharsets.UTF_8);
+        int payloadSize = Integer.BYTES
+                + 1
+                + consumerTag.length
+                + Long.BYTES
+                + 1
+                + 1
+                + exchangeBytes.length
+                + 1
+                + routingKeyBytes.length;
+        ByteBuffer bytes = ByteBuffer.allocate(FrameType.OVERHEAD_BYTES + payloadSize);
         bytes.put((byte) FrameType.METHOD)
                 .putShort((short) channel)
-                .putInt(payload)
+                .putInt(payloadSize)
                 .putInt(MethodRegistry.id(BasicMethod.Deliver.class));
         bytes.put((byte) consumerTag.length).put(consumerTag).putLong(0).put((byte) 0);
-        bytes.put((byte) first.length).put(first).put((byte) second.length).put(second);
+        bytes.put((byte) exchangeBytes.length)
+                .put(exchangeBytes)
+                .put((byte) routingKeyBytes.length)
+                .put(routingKeyBytes);
         return bytes.put((byte) FrameType.END);
     }
 }

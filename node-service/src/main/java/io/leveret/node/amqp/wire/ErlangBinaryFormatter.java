@@ -4,31 +4,31 @@ import io.netty.buffer.ByteBuf;
 
 /** Formats bytes in error texts as RabbitMQ does: {@code <<0,20>>} or {@code <<"text">>}. */
 final class ErlangBinaryFormatter {
-    private static final int SHOWN_MAX = 16;
+    private static final int MAX_SNIPPET_BYTES = 16;
     /** More do not fit into a short string. */
-    private static final int NUMBERS_MAX = 120;
+    private static final int MAX_NUMERIC_BYTES = 120;
 
     private ErlangBinaryFormatter() {}
 
     /** "all octets = …" or "first 16 octets = …". */
     static String snippet(ByteBuf payload) {
         int length = payload.readableBytes();
-        String which = length <= SHOWN_MAX ? "all" : "first " + SHOWN_MAX;
-        return which + " octets = " + text(payload, Math.min(length, SHOWN_MAX));
+        String prefix = length <= MAX_SNIPPET_BYTES ? "all" : "first " + MAX_SNIPPET_BYTES;
+        return prefix + " octets = " + formatAsText(payload, Math.min(length, MAX_SNIPPET_BYTES));
     }
 
     /** Every byte as a number. */
-    static String numbers(ByteBuf bytes) {
-        return numbers(bytes, Math.min(bytes.readableBytes(), NUMBERS_MAX));
+    static String formatAsNumbers(ByteBuf bytes) {
+        return formatAsNumbers(bytes, Math.min(bytes.readableBytes(), MAX_NUMERIC_BYTES));
     }
 
-    private static String text(ByteBuf bytes, int length) {
+    private static String formatAsText(ByteBuf bytes, int length) {
         StringBuilder text = new StringBuilder("<<\"");
         for (int i = 0; i < length; i++) {
             int octet = bytes.getUnsignedByte(bytes.readerIndex() + i);
             boolean isPrintable = (octet >= 32 && octet <= 126) || octet >= 160;
             if (!isPrintable) {
-                return numbers(bytes, length);
+                return formatAsNumbers(bytes, length);
             }
             if (octet == '"' || octet == '\\') {
                 text.append('\\');
@@ -38,7 +38,7 @@ final class ErlangBinaryFormatter {
         return length == 0 ? "<<>>" : text.append("\">>").toString();
     }
 
-    private static String numbers(ByteBuf bytes, int length) {
+    private static String formatAsNumbers(ByteBuf bytes, int length) {
         StringBuilder text = new StringBuilder("<<");
         for (int i = 0; i < length; i++) {
             text.append(i == 0 ? "" : ",").append(bytes.getUnsignedByte(bytes.readerIndex() + i));

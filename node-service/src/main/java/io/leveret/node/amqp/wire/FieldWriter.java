@@ -8,18 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the fields of methods. */
 final class FieldWriter {
-    static final int SHORT_STRING_BYTES_MAX = 255;
+    static final int MAX_SHORT_STRING_BYTES = 255;
 
     private FieldWriter() {}
 
     static void writeShortString(ByteBuf out, String text) {
-        int at = out.writerIndex();
+        int lengthIndex = out.writerIndex();
         out.writeByte(0);
         int length = ByteBufUtil.writeUtf8(out, text);
-        if (length > SHORT_STRING_BYTES_MAX) {
+        if (length > MAX_SHORT_STRING_BYTES) {
             throw new IllegalArgumentException("a short string of " + length + " bytes");
         }
-        out.setByte(at, length);
+        out.setByte(lengthIndex, length);
     }
 
     static void writeLongString(ByteBuf out, byte[] bytes) {

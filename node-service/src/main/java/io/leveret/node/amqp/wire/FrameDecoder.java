@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes frames, and the methods in method frames. An incomplete frame stays in the caller's buffer.
  * The size of a frame is checked before its payload arrives, so a frame never needs more memory than the negotiated
- * frame size. After an error in the framing itself, the bytes that follow cannot be decoded ({@link #isLost}).
+ * frame size. After an error in the framing itself, the bytes that follow cannot be decoded ({@link #isFramingBroken}).
  */
 public final class FrameDecoder {
     /** Class, weight, body size. */
@@ -20,26 +20,26 @@ public final class FrameDecoder {
 
     private final FrameSink sink;
     private final MethodReader reader = new MethodReader(Unpooled.EMPTY_BUFFER);
-    private final ByteArrayInterner publishBytes = new ByteArrayInterner();
-    private final ByteArrayInterner properties = new ByteArrayInterner();
+    private final ByteArrayInterner publishInterner = new ByteArrayInterner();
+    private final ByteArrayInterner propertiesInterner = new ByteArrayInterner();
     private @Nullable Method lastPublish;
-    private int frameBytesMax;
-    private boolean isLost;
-    private long frames;
+    private int maxFrameBytes;
+    private boolean isFramingBroken;
+    private long frameCount;
 
-    public FrameDecoder(FrameSink sink, int frameBytesMax) {
+    public FrameDecoder(FrameSink sink, int maxFrameBytes) {
         this.sink = sink;
-        this.frameBytesMax = frameBytesMax;
+        this.maxFrameBytes = maxFrameBytes;
     }
 
     /** Sets the negotiated frame size. */
-    public void setFrameBytesMax(int bytes) {
-        frameBytesMax = bytes;
+    public void setMaxFrameBytes(int bytes) {
+        maxFrameBytes = bytes;
     }
 
     /** Whether the framing is broken, so that nothing more can be decoded. */
-    public boolean isLost() {
-        return isLost;
+    public boolean isFramingBroken() {
+        return isFramingBroken;
     }
 
     /**
@@ -47,12 +47,12 @@ public final class FrameDecoder {
      * broken.
      */
     public static boolean endsWithCloseOk(ByteBuf in) {
-        int at = in.writerIndex() - CLOSE_OK.length;
-        if (at < in.readerIndex()) {
+        int offset = in.writerIndex() - CLOSE_OK.length;
+        if (offset < in.readerIndex()) {
             return false;
         }
         for (int i = 0; i < CLOSE_OK.length; i++) {
-            if (in.getByte(at + i) != CLOSE_OK[i]) {
+            if (in.getByte(offset + i) != CLOSE_OK[i]) {
                 return false;
             }
         }
@@ -60,8 +60,8 @@ public final class FrameDecoder {
     }
 
     /** Frames decoded so far. */
-    public long frames() {
-        return frames;
+    public long frameCount() {
+        return frameCount;
     }
 
     /**
@@ -72,56 +72,56 @@ public final class FrameDecoder {
      */
     public boolean decodeNext(ByteBuf in) {
         int readable = in.readableBytes();
-        if (readable < FrameType.HEAD_BYTES) {
+        if (readable < FrameType.FRAME_HEADER_BYTES) {
             return false;
         }
-        int at = in.readerIndex();
-        int first = in.getInt(at);
-        int type = first >>> 24;
-        long size = in.getUnsignedInt(at + 3);
-        if (size > frameBytesMax - FrameType.OVERHEAD_BYTES) {
-            isLost = true;
+        int offset = in.readerIndex();
+        int firstWord = in.getInt(offset);
+        int type = firstWord >>> 24;
+        long size = in.getUnsignedInt(offset + 3);
+        if (size > maxFrameBytes - FrameType.OVERHEAD_BYTES) {
+            isFramingBroken = true;
             throw AmqpException.connection(
                     ReplyCode.FRAME_ERROR,
                     "type " + type + ", all octets = <<>>: {frame_too_large," + size + ","
-                            + (frameBytesMax - FrameType.OVERHEAD_BYTES) + "}");
+                            + (maxFrameBytes - FrameType.OVERHEAD_BYTES) + "}");
         }
         if (readable < size + FrameType.OVERHEAD_BYTES) {
             return false;
         }
-        int channel = first >>> 8 & 0xffff;
-        int start = at + FrameType.HEAD_BYTES;
+        int channel = firstWord >>> 8 & 0xffff;
+        int start = offset + FrameType.FRAME_HEADER_BYTES;
         int end = start + (int) size;
         in.readerIndex(end + 1);
-        frames++;
-        int last = in.getUnsignedByte(end);
-        if (last != FrameType.END) {
-            isLost = true;
-            throw frameError(type, in.slice(start, end - start), "{invalid_frame_end_marker," + last + "}");
+        frameCount++;
+        int endMarker = in.getUnsignedByte(end);
+        if (endMarker != FrameType.END) {
+            isFramingBroken = true;
+            throw frameError(type, in.slice(start, end - start), "{invalid_frame_end_marker," + endMarker + "}");
         }
-        take(type, channel, in, start, end);
+        dispatch(type, channel, in, start, end);
         return true;
     }
 
-    private void take(int type, int channel, ByteBuf in, int start, int end) {
+    private void dispatch(int type, int channel, ByteBuf in, int start, int end) {
         switch (type) {
-            case FrameType.METHOD -> sink.onMethod(channel, method(in, start, end));
-            case FrameType.HEADER -> takeHeader(channel, in, start, end);
+            case FrameType.METHOD -> sink.onMethod(channel, decodeMethod(in, start, end));
+            case FrameType.HEADER -> decodeHeader(channel, in, start, end);
             case FrameType.BODY -> sink.onBody(channel, in, start, end - start);
-            case FrameType.HEARTBEAT -> takeHeartbeat(channel, in.slice(start, end - start));
+            case FrameType.HEARTBEAT -> decodeHeartbeat(channel, in.slice(start, end - start));
             default -> throw frameError(type, in.slice(start, end - start), "unknown_frame");
         }
     }
 
-    private Method method(ByteBuf in, int start, int end) {
-        Method known = lastPublish;
-        if (known != null && publishBytes.areAt(in, start, end - start)) {
-            return known;
+    private Method decodeMethod(ByteBuf in, int start, int end) {
+        Method cached = lastPublish;
+        if (cached != null && publishInterner.matchesLast(in, start, end - start)) {
+            return cached;
         }
         Method method = readMethod(in, start, end);
         if (method instanceof BasicMethod.Publish) {
             lastPublish = method;
-            publishBytes.read(in, start, end - start);
+            publishInterner.read(in, start, end - start);
         }
         return method;
     }
@@ -132,7 +132,7 @@ public final class FrameDecoder {
         }
         int classId = in.getUnsignedShort(start);
         int methodId = in.getUnsignedShort(start + 2);
-        int after = in.readerIndex();
+        int nextFrameIndex = in.readerIndex();
         in.readerIndex(start + 4);
         reader.start(in, end);
         Method method;
@@ -142,18 +142,18 @@ public final class FrameDecoder {
                 throw MethodReader.TruncatedException.INSTANCE;
             }
         } catch (MethodReader.TruncatedException e) {
-            String octets = ErlangBinaryFormatter.numbers(in.slice(start + 4, end - start - 4));
+            String octets = ErlangBinaryFormatter.formatAsNumbers(in.slice(start + 4, end - start - 4));
             throw AmqpException.connection(ReplyCode.FRAME_ERROR, "cannot decode " + octets)
-                    .at(classId, methodId);
+                    .withMethod(classId, methodId);
         } catch (AmqpException e) {
-            throw e.code() == ReplyCode.SYNTAX_ERROR ? e.at(classId, methodId) : e;
+            throw e.code() == ReplyCode.SYNTAX_ERROR ? e.withMethod(classId, methodId) : e;
         } finally {
-            in.readerIndex(after);
+            in.readerIndex(nextFrameIndex);
         }
         return method;
     }
 
-    private void takeHeader(int channel, ByteBuf in, int start, int end) {
+    private void decodeHeader(int channel, ByteBuf in, int start, int end) {
         if (end - start < CONTENT_HEADER_BYTES + 2) {
             throw frameError(FrameType.HEADER, in.slice(start, end - start), "unknown_frame");
         }
@@ -161,10 +161,10 @@ public final class FrameDecoder {
                 channel,
                 in.getUnsignedShort(start),
                 in.getLong(start + 4),
-                properties.read(in, start + CONTENT_HEADER_BYTES, end - start - CONTENT_HEADER_BYTES));
+                propertiesInterner.read(in, start + CONTENT_HEADER_BYTES, end - start - CONTENT_HEADER_BYTES));
     }
 
-    private void takeHeartbeat(int channel, ByteBuf payload) {
+    private void decodeHeartbeat(int channel, ByteBuf payload) {
         if (payload.isReadable()) {
             throw frameError(FrameType.HEARTBEAT, payload, "unknown_frame");
         } else if (channel != 0) {
@@ -188,8 +188,8 @@ public final class FrameDecoder {
                 ReplyCode.UNEXPECTED_FRAME, "type " + type + ", " + ErlangBinaryFormatter.snippet(payload));
     }
 
-    private static AmqpException frameError(int type, ByteBuf payload, String what) {
+    private static AmqpException frameError(int type, ByteBuf payload, String detail) {
         return AmqpException.connection(
-                ReplyCode.FRAME_ERROR, "type " + type + ", " + ErlangBinaryFormatter.snippet(payload) + ": " + what);
+                ReplyCode.FRAME_ERROR, "type " + type + ", " + ErlangBinaryFormatter.snippet(payload) + ": " + detail);
     }
 }

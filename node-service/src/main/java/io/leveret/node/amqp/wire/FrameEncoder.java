@@ -5,16 +5,16 @@ import io.netty.buffer.ByteBuf;
 
 /** Writes frames. */
 public final class FrameEncoder {
-    private static final int BASIC = BasicMethod.CLASS_ID;
+    private static final int BASIC_CLASS_ID = BasicMethod.CLASS_ID;
 
     private FrameEncoder() {}
 
     /** A method frame. */
     public static void writeMethod(ByteBuf out, int channel, Method method) {
-        int at = startFrame(out, FrameType.METHOD, channel);
+        int frameStart = startFrame(out, FrameType.METHOD, channel);
         out.writeInt(method.id());
         method.write(out);
-        endFrame(out, at);
+        endFrame(out, frameStart);
     }
 
     public static void writeHeartbeat(ByteBuf out) {
@@ -25,15 +25,15 @@ public final class FrameEncoder {
     public static void writeHeader(ByteBuf out, int channel, Message message) {
         byte[] header = message.header();
         // Few large writes, because each write checks the buffer.
-        out.writeLong(head(FrameType.HEADER, channel, header.length + 12));
-        out.writeMedium(BASIC << 16); // the low byte of the class, and the weight
+        out.writeLong(packFrameHeader(FrameType.HEADER, channel, header.length + 12));
+        out.writeMedium(BASIC_CLASS_ID << 16); // the low byte of the class, and the weight
         out.writeLong(message.body().length);
         out.writeBytes(header);
         out.writeByte(FrameType.END);
     }
 
     /** The seven bytes of a frame's head, and a zero. */
-    private static long head(int type, int channel, int payloadBytes) {
+    private static long packFrameHeader(int type, int channel, int payloadBytes) {
         return (long) type << 56 | (long) channel << 40 | (long) payloadBytes << 8;
     }
 
@@ -46,20 +46,20 @@ public final class FrameEncoder {
     }
 
     /** The payload that fits into one frame. */
-    public static int payloadBytesMax(int frameBytesMax) {
-        return frameBytesMax - FrameType.OVERHEAD_BYTES;
+    public static int maxPayloadBytes(int maxFrameBytes) {
+        return maxFrameBytes - FrameType.OVERHEAD_BYTES;
     }
 
     private static int startFrame(ByteBuf out, int type, int channel) {
-        int at = out.writerIndex();
+        int frameStart = out.writerIndex();
         out.writeByte(type);
         out.writeShort(channel);
         out.writeInt(0);
-        return at;
+        return frameStart;
     }
 
-    private static void endFrame(ByteBuf out, int at) {
-        out.setInt(at + 3, out.writerIndex() - at - FrameType.HEAD_BYTES);
+    private static void endFrame(ByteBuf out, int frameStart) {
+        out.setInt(frameStart + 3, out.writerIndex() - frameStart - FrameType.FRAME_HEADER_BYTES);
         out.writeByte(FrameType.END);
     }
 }

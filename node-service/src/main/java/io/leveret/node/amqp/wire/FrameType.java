@@ -8,7 +8,7 @@ final class FrameType {
     static final int HEARTBEAT = 8;
     static final int END = 0xce;
     /** Type, channel, payload size. */
-    static final int HEAD_BYTES = 7;
+    static final int FRAME_HEADER_BYTES = 7;
     /** Head and end. */
     static final int OVERHEAD_BYTES = 8;
 

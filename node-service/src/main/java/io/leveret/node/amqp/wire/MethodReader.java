@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the arguments of a method from a buffer. Each connection has one reader, which it uses for all methods. */
 final class MethodReader {
-    private final ShortStringCache names = new ShortStringCache();
-    private final byte[] scratch = new byte[FieldWriter.SHORT_STRING_BYTES_MAX];
+    private final ShortStringCache nameCache = new ShortStringCache();
+    private final byte[] scratch = new byte[FieldWriter.MAX_SHORT_STRING_BYTES];
     private ByteBuf in;
     private int end;
 
-    MethodReader(ByteBuf nothing) {
-        in = nothing;
+    MethodReader(ByteBuf initialBuffer) {
+        in = initialBuffer;
     }
 
     /** Starts to read the arguments of a method. They end at this index of the buffer. */
@@ -31,19 +31,19 @@ final class MethodReader {
     }
 
     int octet() {
-        return need(1).readUnsignedByte();
+        return requireReadable(1).readUnsignedByte();
     }
 
     int shortInt() {
-        return need(2).readUnsignedShort();
+        return requireReadable(2).readUnsignedShort();
     }
 
     int longInt() {
-        return need(4).readInt();
+        return requireReadable(4).readInt();
     }
 
     long longLong() {
-        return need(8).readLong();
+        return requireReadable(8).readLong();
     }
 
     byte[] longString() {
@@ -51,7 +51,7 @@ final class MethodReader {
         if (length < 0) {
             throw TruncatedException.INSTANCE;
         }
-        ByteBuf buffer = need(length);
+        ByteBuf buffer = requireReadable(length);
         byte[] bytes = new byte[length];
         buffer.readBytes(bytes);
         return bytes;
@@ -72,31 +72,31 @@ final class MethodReader {
     }
 
     /** Reads a short string that is likely to be repeated: an exchange name or a routing key of a publish. */
-    String name() {
+    String cachedShortString() {
         int length = octet();
         return shortString(length, true);
     }
 
-    private String shortString(int length, boolean isRemembered) {
+    private String shortString(int length, boolean useCache) {
         if (length == 0) {
             return "";
         }
-        need(length).readBytes(scratch, 0, length);
+        requireReadable(length).readBytes(scratch, 0, length);
         int hash = 0;
-        int signs = 0;
+        int combinedBits = 0;
         for (int i = 0; i < length; i++) {
             hash = 31 * hash + scratch[i];
-            signs |= scratch[i];
+            combinedBits |= scratch[i];
         }
-        if (signs < 0) {
-            return utf8(length);
+        if (combinedBits < 0) {
+            return decodeUtf8(length);
         }
-        return isRemembered
-                ? names.ascii(scratch, length, hash)
+        return useCache
+                ? nameCache.decodeAscii(scratch, length, hash)
                 : new String(scratch, 0, length, StandardCharsets.ISO_8859_1);
     }
 
-    private String utf8(int length) {
+    private String decodeUtf8(int length) {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
@@ -107,7 +107,7 @@ final class MethodReader {
         }
     }
 
-    private ByteBuf need(int bytes) {
+    private ByteBuf requireReadable(int bytes) {
         if (end - in.readerIndex() < bytes) {
             throw TruncatedException.INSTANCE;
         }

@@ -22,7 +22,7 @@ public final class ProtocolHeader {
     }
 
     /** Whether the first bytes, perhaps fewer than eight, can be those of a header. */
-    public static boolean isPossible(ByteBuf in) {
+    public static boolean couldBeHeader(ByteBuf in) {
         int length = Math.min(in.readableBytes(), 4);
         for (int i = 0; i < length; i++) {
             if (in.getByte(in.readerIndex() + i) != AMQP_0_9_1[i]) {
@@ -33,7 +33,7 @@ public final class ProtocolHeader {
     }
 
     /** Describes the first bytes of a client for the log, when they are not a header. */
-    public static String shown(ByteBuf in) {
+    public static String describe(ByteBuf in) {
         int length = Math.min(in.readableBytes(), BYTES);
         if (length > 1 && in.getByte(in.readerIndex()) == TLS_HANDSHAKE && in.getByte(in.readerIndex() + 1) == 3) {
             return "a TLS handshake (this port has no TLS)";
@@ -42,7 +42,7 @@ public final class ProtocolHeader {
     }
 
     /** The header of the supported version: the answer to a client that asks for another. */
-    public static byte[] spoken() {
+    public static byte[] supportedHeader() {
         return AMQP_0_9_1.clone();
     }
 }

@@ -13,16 +13,16 @@ public record ReplicationMethod(boolean isLast, byte[] bytes) implements Method 
     static final int CLASS_ID = 0xF000;
 
     /** A part fits into the smallest frame. */
-    private static final int BYTES_MAX = 4000;
+    private static final int MAX_FRAGMENT_BYTES = 4000;
 
     /** The parts of a request or an answer. */
-    public static List<ReplicationMethod> partsOf(byte[] whole) {
-        List<ReplicationMethod> parts = new ArrayList<>();
-        for (int at = 0; at == 0 || at < whole.length; at += BYTES_MAX) {
-            int end = Math.min(whole.length, at + BYTES_MAX);
-            parts.add(new ReplicationMethod(end == whole.length, Arrays.copyOfRange(whole, at, end)));
+    public static List<ReplicationMethod> split(byte[] payload) {
+        List<ReplicationMethod> fragments = new ArrayList<>();
+        for (int offset = 0; offset == 0 || offset < payload.length; offset += MAX_FRAGMENT_BYTES) {
+            int end = Math.min(payload.length, offset + MAX_FRAGMENT_BYTES);
+            fragments.add(new ReplicationMethod(end == payload.length, Arrays.copyOfRange(payload, offset, end)));
         }
-        return parts;
+        return fragments;
     }
 
     static ReplicationMethod read(MethodReader in) {

@@ -15,11 +15,11 @@ final class ShortStringCache {
     private final @Nullable Entry[] entries = new Entry[SLOTS];
 
     /** The text of these ASCII bytes. */
-    String ascii(byte[] source, int length, int hash) {
+    String decodeAscii(byte[] source, int length, int hash) {
         int slot = (hash ^ (hash >>> 8) ^ (hash >>> 16)) & (SLOTS - 1);
-        Entry known = entries[slot];
-        if (known != null && Arrays.equals(known.bytes, 0, known.bytes.length, source, 0, length)) {
-            return known.text;
+        Entry cached = entries[slot];
+        if (cached != null && Arrays.equals(cached.bytes, 0, cached.bytes.length, source, 0, length)) {
+            return cached.text;
         }
         String text = new String(source, 0, length, StandardCharsets.ISO_8859_1);
         entries[slot] = new Entry(Arrays.copyOf(source, length), text);

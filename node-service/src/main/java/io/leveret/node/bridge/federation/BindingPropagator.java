@@ -17,36 +17,36 @@ import java.util.Set;
  *
  * @param cluster the name of this cluster
  * @param suffix tells the bindings of two runs apart
- * @param hopsMax how far a binding of this cluster may go
+ * @param maxHops how far a binding of this cluster may go
  */
-record BindingPropagator(String cluster, ExchangeName exchange, String suffix, int hopsMax) {
-    private static final String HEADER = "x-bound-from";
+record BindingPropagator(String cluster, ExchangeName exchange, String suffix, int maxHops) {
+    private static final String BOUND_FROM_ARGUMENT = "x-bound-from";
     private static final String HOPS = "hops";
 
-    Set<UpstreamBinding> upstream(Collection<BindingDefinition> bindings) {
-        Set<UpstreamBinding> upstream = new HashSet<>();
-        for (BindingDefinition each : bindings) {
-            List<Object> way = new ArrayList<>();
-            int hops = hopsMax;
-            if (each.arguments().get(HEADER) instanceof List<?> before && !before.isEmpty()) {
-                way.addAll(before);
-                hops = Math.min(hopsMax, left(before.get(0)) - 1);
+    Set<UpstreamBinding> upstreamBindings(Collection<BindingDefinition> bindings) {
+        Set<UpstreamBinding> upstreamBindings = new HashSet<>();
+        for (BindingDefinition binding : bindings) {
+            List<Object> path = new ArrayList<>();
+            int hops = maxHops;
+            if (binding.arguments().get(BOUND_FROM_ARGUMENT) instanceof List<?> earlierHops && !earlierHops.isEmpty()) {
+                path.addAll(earlierHops);
+                hops = Math.min(maxHops, remainingHops(earlierHops.get(0)) - 1);
             }
             if (hops > 0) {
-                way.add(0, entry(hops));
-                Map<String, Object> arguments = new HashMap<>(each.arguments());
-                arguments.put(HEADER, way);
-                upstream.add(new UpstreamBinding(each.bindingKey(), Map.copyOf(arguments)));
+                path.add(0, hopEntry(hops));
+                Map<String, Object> arguments = new HashMap<>(binding.arguments());
+                arguments.put(BOUND_FROM_ARGUMENT, path);
+                upstreamBindings.add(new UpstreamBinding(binding.bindingKey(), Map.copyOf(arguments)));
             }
         }
-        return upstream;
+        return upstreamBindings;
     }
 
-    private static int left(Object last) {
-        return last instanceof Map<?, ?> entry && entry.get(HOPS) instanceof Number hops ? hops.intValue() : 0;
+    private static int remainingHops(Object lastHop) {
+        return lastHop instanceof Map<?, ?> entry && entry.get(HOPS) instanceof Number hops ? hops.intValue() : 0;
     }
 
-    private Map<String, Object> entry(int hops) {
+    private Map<String, Object> hopEntry(int hops) {
         return Map.of(
                 "cluster-name",
                 cluster,

@@ -14,34 +14,34 @@ final class FederatedExchangeTransformer implements MessageTransformer {
     private static final String VHOST = "vhost";
 
     private final FederationLink.ExchangeLink link;
-    private final BridgeEndpoints route;
+    private final BridgeEndpoints endpoints;
 
-    FederatedExchangeTransformer(FederationLink.ExchangeLink link, BridgeEndpoints route) {
+    FederatedExchangeTransformer(FederationLink.ExchangeLink link, BridgeEndpoints endpoints) {
         this.link = link;
-        this.route = route;
+        this.endpoints = endpoints;
     }
 
     @Override
-    public @Nullable Message on(SourceMessage taken, long nowMillis) {
-        Message message = taken.message();
-        List<?> way = ReceivedFromHeader.from(message);
-        if (way.size() >= link.upstream().hopsMax() || way.stream().anyMatch(this::isHere)) {
+    public @Nullable Message transform(SourceMessage delivery, long nowMillis) {
+        Message message = delivery.message();
+        List<?> path = ReceivedFromHeader.hops(message);
+        if (path.size() >= link.upstream().maxHops() || path.stream().anyMatch(this::isLocalHop)) {
             return null;
         }
-        Map<String, Object> entry = ReceivedFromHeader.entry(route.from(), taken.isRedelivered());
+        Map<String, Object> entry = ReceivedFromHeader.newEntry(endpoints.source(), delivery.isRedelivered());
         entry.put("exchange", link.remoteName());
-        entry.put(VHOST, route.from().vhostName());
-        if (!route.sourceCluster().isEmpty()) {
-            entry.put(CLUSTER, route.sourceCluster());
+        entry.put(VHOST, endpoints.source().vhostName());
+        if (!endpoints.sourceCluster().isEmpty()) {
+            entry.put(CLUSTER, endpoints.sourceCluster());
         }
-        byte[] header =
-                ReceivedFromHeader.add(message, entry, Map.of(), link.upstream().isTrustingUserIds());
+        byte[] header = ReceivedFromHeader.prependEntry(
+                message, entry, Map.of(), link.upstream().trustsUserIds());
         return new Message(link.name(), message.routingKey(), header, message.body(), message.isPersistent());
     }
 
-    private boolean isHere(Object entry) {
+    private boolean isLocalHop(Object entry) {
         return entry instanceof Map<?, ?> broker
-                && List.of(route.clusterName(), link.cluster()).contains(String.valueOf(broker.get(CLUSTER)))
+                && List.of(endpoints.clusterName(), link.cluster()).contains(String.valueOf(broker.get(CLUSTER)))
                 && link.vhost().value().equals(String.valueOf(broker.get(VHOST)));
     }
 }

@@ -10,37 +10,37 @@ import java.util.Map;
 /** Names the upstream in a message for a queue. */
 final class FederatedQueueTransformer implements MessageTransformer {
     private final FederationLink.QueueLink link;
-    private final BridgeEndpoints route;
+    private final BridgeEndpoints endpoints;
 
-    FederatedQueueTransformer(FederationLink.QueueLink link, BridgeEndpoints route) {
+    FederatedQueueTransformer(FederationLink.QueueLink link, BridgeEndpoints endpoints) {
         this.link = link;
-        this.route = route;
+        this.endpoints = endpoints;
     }
 
     @Override
-    public Message on(SourceMessage taken, long nowMillis) {
-        Message message = taken.message();
-        Map<String, Object> entry = ReceivedFromHeader.entry(route.from(), taken.isRedelivered());
+    public Message transform(SourceMessage delivery, long nowMillis) {
+        Message message = delivery.message();
+        Map<String, Object> entry = ReceivedFromHeader.newEntry(endpoints.source(), delivery.isRedelivered());
         entry.put("queue", link.remoteName());
-        List<?> way = ReceivedFromHeader.from(message);
-        entry.put("visit-count", 1L + way.stream().filter(this::isSame).count());
-        boolean isKept = link.upstream().isKeepingOrigin();
-        Map<String, Object> others = isKept
+        List<?> path = ReceivedFromHeader.hops(message);
+        entry.put("visit-count", 1L + path.stream().filter(this::isSameUpstream).count());
+        boolean keepsOrigin = link.upstream().keepsOrigin();
+        Map<String, Object> extraHeaders = keepsOrigin
                 ? Map.of()
                 : Map.of("x-original-exchange", message.exchange(), "x-original-routing-key", message.routingKey());
-        byte[] header =
-                ReceivedFromHeader.add(message, entry, others, link.upstream().isTrustingUserIds());
+        byte[] header = ReceivedFromHeader.prependEntry(
+                message, entry, extraHeaders, link.upstream().trustsUserIds());
         return new Message(
-                isKept ? message.exchange() : "",
-                isKept ? message.routingKey() : link.name(),
+                keepsOrigin ? message.exchange() : "",
+                keepsOrigin ? message.routingKey() : link.name(),
                 header,
                 message.body(),
                 message.isPersistent());
     }
 
-    private boolean isSame(Object entry) {
+    private boolean isSameUpstream(Object entry) {
         return entry instanceof Map<?, ?> broker
-                && route.from().shown().equals(String.valueOf(broker.get("uri")))
+                && endpoints.source().redactedUri().equals(String.valueOf(broker.get("uri")))
                 && link.remoteName().equals(String.valueOf(broker.get("queue")));
     }
 }

@@ -50,18 +50,18 @@ public sealed interface FederationLink extends BridgePlan {
     }
 
     @Override
-    default @Nullable Creator reader() {
-        return upstream().authors().reader();
+    default @Nullable Creator sourceUser() {
+        return upstream().users().sourceUser();
     }
 
     @Override
-    default @Nullable Creator writer() {
-        return upstream().authors().writer();
+    default @Nullable Creator targetUser() {
+        return upstream().users().targetUser();
     }
 
     @Override
-    default void checkAuthor(BridgePermissions rights) {
-        rights.checkSource(upstream().authors().chooser(), from());
+    default void checkCreatorPermissions(BridgePermissions permissions) {
+        permissions.checkSource(upstream().users().setCreator(), source());
     }
 
     @Override
@@ -69,7 +69,7 @@ public sealed interface FederationLink extends BridgePlan {
         return upstream().consumerTag();
     }
 
-    private static List<BrokerAddress> here(VhostName vhost) {
+    private static List<BrokerAddress> localAddresses(VhostName vhost) {
         return List.of(BrokerAddress.local(vhost));
     }
 
@@ -85,7 +85,7 @@ public sealed interface FederationLink extends BridgePlan {
         }
 
         /** The names are those of RabbitMQ, so that a cluster that replaces one continues with its queue. */
-        private String queue() {
+        private String upstreamQueueName() {
             String remoteVhost = upstream.addresses().get(0).vhostName();
             String target = !remoteVhost.equals(vhost.value())
                     ? cluster + ":" + vhost + ":" + name
@@ -94,37 +94,37 @@ public sealed interface FederationLink extends BridgePlan {
         }
 
         @Override
-        public String shown() {
+        public String displayName() {
             return "the federation link of exchange '" + name + "' in vhost '" + vhost + "' with upstream '"
                     + upstream.name() + "'";
         }
 
         @Override
-        public SourceSettings from() {
-            SourceSpec copy = new SourceSpec.FederatedExchange(
+        public SourceSettings source() {
+            SourceSpec spec = new SourceSpec.FederatedExchange(
                     remoteName(),
                     new ExchangeName(vhost, name),
-                    queue(),
+                    upstreamQueueName(),
                     upstream.queueArguments(),
-                    upstream.isDeletingQueues());
+                    upstream.deletesQueues());
             return new SourceSettings(
-                    upstream.addresses(), copy, Map.of(), upstream.prefetch(), SourceSettings.FOREVER, false);
+                    upstream.addresses(), spec, Map.of(), upstream.prefetch(), SourceSettings.UNLIMITED, false);
         }
 
         @Override
-        public TargetSettings to() {
-            return new TargetSettings(here(vhost), null, name, Map.of(), false);
+        public TargetSettings target() {
+            return new TargetSettings(localAddresses(vhost), null, name, Map.of(), false);
         }
 
         @Override
-        public MessageTransformer stamp(BridgeEndpoints route) {
-            return new FederatedExchangeTransformer(this, route);
+        public MessageTransformer transformer(BridgeEndpoints endpoints) {
+            return new FederatedExchangeTransformer(this, endpoints);
         }
 
         @Override
         public Set<UpstreamBinding> bindings(DefinitionsImage image, String suffix) {
-            return new BindingPropagator(cluster, new ExchangeName(vhost, name), suffix, upstream.hopsMax())
-                    .upstream(image.bindingsFrom(new ExchangeName(vhost, name)));
+            return new BindingPropagator(cluster, new ExchangeName(vhost, name), suffix, upstream.maxHops())
+                    .upstreamBindings(image.bindingsFrom(new ExchangeName(vhost, name)));
         }
     }
 
@@ -132,7 +132,7 @@ public sealed interface FederationLink extends BridgePlan {
     record QueueLink(VhostName vhost, String name, Upstream upstream, boolean isDurable, boolean isAutoDelete)
             implements FederationLink {
         /** Consumers at the upstream go first. */
-        private static final Map<String, Object> LAST = Map.of("x-priority", -1);
+        private static final Map<String, Object> LOW_PRIORITY_ARGUMENTS = Map.of("x-priority", -1);
 
         /** The name of the queue at the upstream. */
         String remoteName() {
@@ -140,31 +140,36 @@ public sealed interface FederationLink extends BridgePlan {
         }
 
         @Override
-        public String shown() {
+        public String displayName() {
             return "the federation link of queue '" + name + "' in vhost '" + vhost + "' with upstream '"
                     + upstream.name() + "'";
         }
 
         @Override
-        public SourceSettings from() {
+        public SourceSettings source() {
             SourceSpec queue = new SourceSpec.Queue(remoteName(), isDurable, isAutoDelete, Map.of());
             return new SourceSettings(
-                    upstream.addresses(), queue, LAST, upstream.prefetch(), SourceSettings.FOREVER, true);
+                    upstream.addresses(),
+                    queue,
+                    LOW_PRIORITY_ARGUMENTS,
+                    upstream.prefetch(),
+                    SourceSettings.UNLIMITED,
+                    true);
         }
 
         @Override
-        public TargetSettings to() {
-            return new TargetSettings(here(vhost), name, null, Map.of(), upstream.isKeepingOrigin());
+        public TargetSettings target() {
+            return new TargetSettings(localAddresses(vhost), name, null, Map.of(), upstream.keepsOrigin());
         }
 
         @Override
-        public QueueName companion() {
+        public QueueName colocatedQueue() {
             return new QueueName(vhost, name);
         }
 
         @Override
-        public MessageTransformer stamp(BridgeEndpoints route) {
-            return new FederatedQueueTransformer(this, route);
+        public MessageTransformer transformer(BridgeEndpoints endpoints) {
+            return new FederatedQueueTransformer(this, endpoints);
         }
     }
 }

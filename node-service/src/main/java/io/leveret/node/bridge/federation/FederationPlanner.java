@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * policy applies to.
  */
 public final class FederationPlanner implements Planner {
-    static final String PURPOSE = "x-internal-purpose";
+    static final String PURPOSE_ARGUMENT = "x-internal-purpose";
     static final String FEDERATION = "federation";
-    private static final String ALL = "all";
+    private static final String ALL_UPSTREAMS_SET = "all";
     private static final String EXCHANGE_PREFIX = "federated-exchange ";
     private static final String QUEUE_PREFIX = "federated-queue ";
 
@@ -43,7 +43,7 @@ public final class FederationPlanner implements Planner {
 
     /** Changes of exchanges, queues and bindings happen all the time, and matter only if there are upstreams. */
     @Override
-    public boolean isConcerned(ClusterDelta delta) {
+    public boolean isAffectedBy(ClusterDelta delta) {
         DefinitionsDelta definitions = delta.definitions();
         return !definitions.policies().isEmpty()
                 || (hasUpstreams
@@ -52,53 +52,56 @@ public final class FederationPlanner implements Planner {
     }
 
     @Override
-    public void plan(ClusterImage cluster, Plans into) {
-        plan(cluster.definitions(), into);
+    public void plan(ClusterImage cluster, Plans plans) {
+        plan(cluster.definitions(), plans);
     }
 
-    void plan(DefinitionsImage image, Plans into) {
-        boolean isAnyThere = false;
+    void plan(DefinitionsImage image, Plans plans) {
+        boolean foundUpstreams = false;
         for (VhostName vhost : image.vhosts().keySet()) {
-            Upstreams upstreams = new Upstreams(image, vhost, into);
+            Upstreams upstreams = new Upstreams(image, vhost, plans);
             if (!upstreams.byName.isEmpty()) {
-                isAnyThere = true;
-                image.exchanges(vhost).values().forEach(each -> linkExchange(image, each, upstreams, into));
-                image.queues(vhost).values().forEach(each -> linkQueue(image, each, upstreams, into));
+                foundUpstreams = true;
+                image.exchanges(vhost)
+                        .values()
+                        .forEach(exchange -> planExchangeLinks(image, exchange, upstreams, plans));
+                image.queues(vhost).values().forEach(queue -> planQueueLinks(image, queue, upstreams, plans));
             }
         }
-        hasUpstreams = isAnyThere;
+        hasUpstreams = foundUpstreams;
     }
 
-    private void linkExchange(DefinitionsImage image, ExchangeDefinition exchange, Upstreams upstreams, Plans into) {
+    private void planExchangeLinks(
+            DefinitionsImage image, ExchangeDefinition exchange, Upstreams upstreams, Plans plans) {
         String name = exchange.name().value();
         if (name.isEmpty() || exchange.isInternal()) {
             return;
         }
         VhostName vhost = exchange.name().vhost();
         String cluster = Objects.requireNonNullElse(image.vhostSettings(vhost).federationName(), image.clusterName());
-        Plans.Subject links = subject(EXCHANGE_PREFIX, "federation of exchange", vhost, name);
-        into.attempt(
-                links,
-                () -> upstreams.link(links, matchers.forExchange(image, exchange.name()), each -> {
-                    FederationLink.ExchangeLink link = new FederationLink.ExchangeLink(vhost, name, each, cluster);
-                    into.add(task(EXCHANGE_PREFIX, link, link.remoteName()), link);
+        Plans.Subject subject = subject(EXCHANGE_PREFIX, "federation of exchange", vhost, name);
+        plans.tryPlan(
+                subject,
+                () -> upstreams.planLinks(subject, matchers.forExchange(image, exchange.name()), upstream -> {
+                    FederationLink.ExchangeLink link = new FederationLink.ExchangeLink(vhost, name, upstream, cluster);
+                    plans.add(taskName(EXCHANGE_PREFIX, link, link.remoteName()), link);
                 }));
     }
 
-    private void linkQueue(DefinitionsImage image, QueueDefinition queue, Upstreams upstreams, Plans into) {
+    private void planQueueLinks(DefinitionsImage image, QueueDefinition queue, Upstreams upstreams, Plans plans) {
         // Nobody knows the name of an exclusive queue at the upstream.
-        if (queue.isExclusive() || queue.arguments().containsKey(PURPOSE)) {
+        if (queue.isExclusive() || queue.arguments().containsKey(PURPOSE_ARGUMENT)) {
             return;
         }
         VhostName vhost = queue.name().vhost();
         String name = queue.name().value();
-        Plans.Subject links = subject(QUEUE_PREFIX, "federation of queue", vhost, name);
-        into.attempt(
-                links,
-                () -> upstreams.link(links, matchers.forQueue(image, queue), each -> {
-                    FederationLink.QueueLink link =
-                            new FederationLink.QueueLink(vhost, name, each, queue.isDurable(), queue.isAutoDelete());
-                    into.add(task(QUEUE_PREFIX, link, link.remoteName()), link);
+        Plans.Subject subject = subject(QUEUE_PREFIX, "federation of queue", vhost, name);
+        plans.tryPlan(
+                subject,
+                () -> upstreams.planLinks(subject, matchers.forQueue(image, queue), upstream -> {
+                    FederationLink.QueueLink link = new FederationLink.QueueLink(
+                            vhost, name, upstream, queue.isDurable(), queue.isAutoDelete());
+                    plans.add(taskName(QUEUE_PREFIX, link, link.remoteName()), link);
                 }));
     }
 
@@ -106,11 +109,11 @@ public final class FederationPlanner implements Planner {
         return new Plans.Subject(prefix + vhost + '\0' + name + '\0', kind, vhost, name);
     }
 
-    static boolean isOfQueue(Plans.Subject links) {
-        return links.task().startsWith(QUEUE_PREFIX);
+    static boolean isQueueSubject(Plans.Subject subject) {
+        return subject.task().startsWith(QUEUE_PREFIX);
     }
 
-    private static String task(String prefix, FederationLink link, String remoteName) {
+    private static String taskName(String prefix, FederationLink link, String remoteName) {
         return prefix
                 + String.join(
                         "\0", link.vhost().value(), link.name(), link.upstream().name(), remoteName);
@@ -118,7 +121,7 @@ public final class FederationPlanner implements Planner {
 
     /** An upstream that a policy names, with the values that its set gives it. */
     private record UpstreamReference(
-            String upstream, Map<?, ?> overrides, @Nullable Creator authorOfSet) {}
+            String upstream, Map<?, ?> overrides, @Nullable Creator setCreator) {}
 
     /** The upstreams of one vhost. */
     private static final class Upstreams {
@@ -131,78 +134,80 @@ public final class FederationPlanner implements Planner {
             this.plans = plans;
             this.image = image;
             this.vhost = vhost;
-            for (ParameterDefinition each : image.parameters(vhost)) {
-                if (each.component().equals(UpstreamReader.UPSTREAM)) {
-                    byName.put(each.name(), each);
+            for (ParameterDefinition parameter : image.parameters(vhost)) {
+                if (parameter.component().equals(UpstreamReader.UPSTREAM)) {
+                    byName.put(parameter.name(), parameter);
                 }
             }
         }
 
         /** Makes a link for each upstream that a policy names. One that fails does not hinder the others. */
-        void link(Plans.Subject links, EffectivePolicy policy, Consumer<Upstream> link) throws BridgeException {
-            for (UpstreamReference each : named(policy)) {
-                String name = each.upstream();
+        void planLinks(Plans.Subject subject, EffectivePolicy policy, Consumer<Upstream> linkPlanner)
+                throws BridgeException {
+            for (UpstreamReference reference : referencedUpstreams(policy)) {
+                String name = reference.upstream();
                 ParameterDefinition parameter = byName.get(name);
                 if (parameter != null) {
-                    Plans.Subject one = new Plans.Subject(
-                            links.task() + name + '\0', links.kind(), links.vhost(), links.name(), name);
-                    plans.attempt(one, () -> link.accept(read(parameter, each)));
+                    Plans.Subject linkSubject = new Plans.Subject(
+                            subject.task() + name + '\0', subject.kind(), subject.vhost(), subject.name(), name);
+                    plans.tryPlan(linkSubject, () -> linkPlanner.accept(read(parameter, reference)));
                 }
             }
         }
 
-        private Upstream read(ParameterDefinition parameter, UpstreamReference named) throws BridgeException {
-            Creator author = parameter.creator();
-            boolean isChoosing = named.overrides().containsKey("exchange")
-                    || named.overrides().containsKey("queue");
+        private Upstream read(ParameterDefinition parameter, UpstreamReference reference) throws BridgeException {
+            Creator creator = parameter.creator();
+            boolean overridesSource = reference.overrides().containsKey("exchange")
+                    || reference.overrides().containsKey("queue");
             // As in RabbitMQ, an administrator can federate a vhost without having permissions in it.
-            Creator writer = author == null || image.hasTag(author, UserDefinition.ADMINISTRATOR) ? null : author;
+            Creator targetUser =
+                    creator == null || image.hasTag(creator, UserDefinition.ADMINISTRATOR) ? null : creator;
             Upstream upstream = UpstreamReader.read(
                     parameter,
-                    named.overrides(),
-                    new Upstream.LinkUsers(author, isChoosing ? named.authorOfSet() : null, writer));
+                    reference.overrides(),
+                    new Upstream.LinkUsers(creator, overridesSource ? reference.setCreator() : null, targetUser));
             if (upstream == null) {
-                throw new BridgeException("invalid upstream: " + String.join("; ", UpstreamReader.faults(parameter)));
+                throw new BridgeException("invalid upstream: " + String.join("; ", UpstreamReader.validate(parameter)));
             }
             return upstream;
         }
 
-        private List<UpstreamReference> named(EffectivePolicy policy) throws BridgeException {
-            String one = policy.text(PolicyKeys.FEDERATION_UPSTREAM);
-            String set = policy.text(PolicyKeys.FEDERATION_UPSTREAM_SET);
-            String pattern = policy.text(PolicyKeys.FEDERATION_UPSTREAM_PATTERN);
-            if (one != null) {
-                return entries(Stream.of(one));
-            } else if (set != null) {
-                return members(set);
+        private List<UpstreamReference> referencedUpstreams(EffectivePolicy policy) throws BridgeException {
+            String upstreamName = policy.stringValue(PolicyKeys.FEDERATION_UPSTREAM);
+            String setName = policy.stringValue(PolicyKeys.FEDERATION_UPSTREAM_SET);
+            String pattern = policy.stringValue(PolicyKeys.FEDERATION_UPSTREAM_PATTERN);
+            if (upstreamName != null) {
+                return toReferences(Stream.of(upstreamName));
+            } else if (setName != null) {
+                return setMembers(setName);
             } else if (pattern == null) {
                 return List.of();
             }
             try {
-                return entries(byName.keySet().stream().filter(BoundedPattern.compile(pattern)::isIn));
+                return toReferences(byName.keySet().stream().filter(BoundedPattern.compile(pattern)::isIn));
             } catch (IllegalArgumentException e) {
                 throw new BridgeException("the " + PolicyKeys.FEDERATION_UPSTREAM_PATTERN + " of policy '"
                         + policy.policy() + "' is an invalid or too complex regular expression");
             }
         }
 
-        private List<UpstreamReference> members(String set) throws BridgeException {
-            ParameterDefinition members = image.parameter(vhost, UpstreamReader.SET, set);
-            if (members == null || !(members.value() instanceof List<?> listed)) {
-                return set.equals(ALL) ? entries(byName.keySet().stream()) : List.of();
+        private List<UpstreamReference> setMembers(String setName) throws BridgeException {
+            ParameterDefinition setParameter = image.parameter(vhost, UpstreamReader.SET, setName);
+            if (setParameter == null || !(setParameter.value() instanceof List<?> setEntries)) {
+                return setName.equals(ALL_UPSTREAMS_SET) ? toReferences(byName.keySet().stream()) : List.of();
             }
-            List<UpstreamReference> entries = new ArrayList<>();
-            for (Object each : listed) {
+            List<UpstreamReference> references = new ArrayList<>();
+            for (Object each : setEntries) {
                 if (!(each instanceof Map<?, ?> entry)) {
-                    throw new BridgeException("the upstream set '" + set + "' has an entry that is not an object");
+                    throw new BridgeException("the upstream set '" + setName + "' has an entry that is not an object");
                 }
-                entries.add(new UpstreamReference(
-                        String.valueOf(entry.get(UpstreamReader.NAME)), entry, members.creator()));
+                references.add(new UpstreamReference(
+                        String.valueOf(entry.get(UpstreamReader.UPSTREAM_KEY)), entry, setParameter.creator()));
             }
-            return entries;
+            return references;
         }
 
-        private static List<UpstreamReference> entries(Stream<String> names) {
+        private static List<UpstreamReference> toReferences(Stream<String> names) {
             return names.map(name -> new UpstreamReference(name, Map.of(), null))
                     .toList();
         }

@@ -15,9 +15,9 @@ public final class FederationReport {
 
     /** The id of the link with this task: 8 hexadecimal digits. */
     public static String id(String task) {
-        CRC32 sum = new CRC32();
-        sum.update(task.getBytes(StandardCharsets.UTF_8));
-        return String.format(Locale.ROOT, "%08x", sum.getValue());
+        CRC32 checksum = new CRC32();
+        checksum.update(task.getBytes(StandardCharsets.UTF_8));
+        return String.format(Locale.ROOT, "%08x", checksum.getValue());
     }
 
     /**
@@ -28,37 +28,38 @@ public final class FederationReport {
      */
     public static FederationLinkView view(
             String task, FederationLink link, @Nullable String node, @Nullable Snapshot progress) {
-        FederationLink.ExchangeLink ofExchange = link instanceof FederationLink.ExchangeLink exchange ? exchange : null;
-        FederationLink.QueueLink ofQueue = link instanceof FederationLink.QueueLink queue ? queue : null;
-        var address = progress == null || progress.from() == null
+        FederationLink.ExchangeLink exchangeLink =
+                link instanceof FederationLink.ExchangeLink exchange ? exchange : null;
+        FederationLink.QueueLink queueLink = link instanceof FederationLink.QueueLink queue ? queue : null;
+        var address = progress == null || progress.source() == null
                 ? link.upstream().addresses().get(0)
-                : progress.from();
+                : progress.source();
         return new FederationLinkView(
                 node,
-                ofExchange == null ? null : link.name(),
-                ofExchange == null ? null : ofExchange.remoteName(),
-                ofQueue == null ? null : link.name(),
-                ofQueue == null ? null : ofQueue.remoteName(),
-                ofQueue == null ? null : link.upstream().consumerTag(),
-                ofExchange == null ? "queue" : "exchange",
+                exchangeLink == null ? null : link.name(),
+                exchangeLink == null ? null : exchangeLink.remoteName(),
+                queueLink == null ? null : link.name(),
+                queueLink == null ? null : queueLink.remoteName(),
+                queueLink == null ? null : link.upstream().consumerTag(),
+                exchangeLink == null ? "queue" : "exchange",
                 link.vhost().value(),
                 link.upstream().name(),
                 id(task),
                 status(progress),
                 progress == null ? null : progress.reason(),
-                address.shown(),
+                address.redactedUri(),
                 progress == null ? null : progress.since(),
-                (progress == null || ofQueue == null) ? null : progress.isIdle(),
-                progress == null ? null : progress.moved(),
-                progress == null ? null : progress.lastMoved());
+                (progress == null || queueLink == null) ? null : progress.isIdle(),
+                progress == null ? null : progress.transferred(),
+                progress == null ? null : progress.lastTransferTime());
     }
 
     /** The record of links that cannot be planned. */
     public static FederationLinkView view(Plans.Failure failure) {
-        Plans.Subject links = failure.subject();
-        boolean isOfQueue = FederationPlanner.isOfQueue(links);
-        String exchange = isOfQueue ? null : links.name();
-        String queue = isOfQueue ? links.name() : null;
+        Plans.Subject subject = failure.subject();
+        boolean isQueue = FederationPlanner.isQueueSubject(subject);
+        String exchange = isQueue ? null : subject.name();
+        String queue = isQueue ? subject.name() : null;
         return new FederationLinkView(
                 null,
                 exchange,
@@ -66,10 +67,10 @@ public final class FederationReport {
                 queue,
                 queue,
                 null,
-                isOfQueue ? "queue" : "exchange",
-                links.vhost(),
-                links.upstream(),
-                id(links.task()),
+                isQueue ? "queue" : "exchange",
+                subject.vhost(),
+                subject.upstream(),
+                id(subject.task()),
                 "error",
                 failure.reason(),
                 "",

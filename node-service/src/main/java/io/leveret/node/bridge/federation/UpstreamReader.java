@@ -21,13 +21,13 @@ public final class UpstreamReader {
     /** The component of a list of upstreams. */
     public static final String SET = "federation-upstream-set";
 
-    static final String NAME = "upstream";
-    private static final String URI = "uri";
-    private static final int PREFETCH = 1_000;
-    private static final int PREFETCH_MAX = 65_535;
-    private static final int RECONNECT_SECONDS = 5;
+    static final String UPSTREAM_KEY = "upstream";
+    private static final String URI_KEY = "uri";
+    private static final int DEFAULT_PREFETCH = 1_000;
+    private static final int MAX_PREFETCH = 65_535;
+    private static final int DEFAULT_RECONNECT_SECONDS = 5;
 
-    private record KeyRule(String wanted, Predicate<Object> isValid) {}
+    private record KeyRule(String expected, Predicate<Object> isValid) {}
 
     private static final KeyRule NUMBER = new KeyRule(
             "a number from 0",
@@ -39,7 +39,7 @@ public final class UpstreamReader {
             new KeyRule("a string of up to 255 bytes", value -> value instanceof String text && ShortString.fits(text));
     private static final KeyRule FLAG = new KeyRule("true or false", Boolean.class::isInstance);
 
-    private static final Map<String, KeyRule> KEYS = Map.ofEntries(
+    private static final Map<String, KeyRule> KEY_RULES = Map.ofEntries(
             Map.entry("prefetch-count", NUMBER),
             Map.entry("reconnect-delay", NUMBER),
             Map.entry("max-hops", NUMBER),
@@ -59,34 +59,34 @@ public final class UpstreamReader {
 
     private UpstreamReader() {}
 
-    private static KeyRule oneOf(String... words) {
-        return new KeyRule("one of " + String.join(", ", words), List.of(words)::contains);
+    private static KeyRule oneOf(String... allowedValues) {
+        return new KeyRule("one of " + String.join(", ", allowedValues), List.of(allowedValues)::contains);
     }
 
     /** What is wrong with a parameter of one of the two components, one sentence each; empty when it is valid. */
-    public static List<String> faults(ParameterDefinition parameter) {
-        List<String> faults = new ArrayList<>();
+    public static List<String> validate(ParameterDefinition parameter) {
+        List<String> errors = new ArrayList<>();
         if (parameter.component().equals(UPSTREAM)) {
-            Map<?, ?> value = object(parameter.value(), parameter.name(), faults);
-            if (value.containsKey(URI)) {
-                addresses(value.get(URI), faults);
+            Map<?, ?> value = requireObject(parameter.value(), parameter.name(), errors);
+            if (value.containsKey(URI_KEY)) {
+                addresses(value.get(URI_KEY), errors);
             } else {
-                faults.add("Key \"uri\" not found in " + parameter.name());
+                errors.add("Key \"uri\" not found in " + parameter.name());
             }
-            check(value, URI, parameter.name(), faults);
+            validateKeys(value, URI_KEY, parameter.name(), errors);
         } else if (parameter.value() instanceof List<?> entries) {
             for (Object each : entries) {
-                Map<?, ?> value = object(each, parameter.name(), faults);
-                if (!(value.get(NAME) instanceof String)) {
-                    faults.add("Key \"upstream\" not found in " + parameter.name());
+                Map<?, ?> value = requireObject(each, parameter.name(), errors);
+                if (!(value.get(UPSTREAM_KEY) instanceof String)) {
+                    errors.add("Key \"upstream\" not found in " + parameter.name());
                 }
-                check(value, NAME, parameter.name(), faults);
+                validateKeys(value, UPSTREAM_KEY, parameter.name(), errors);
             }
         } else if (!(parameter.value() instanceof Map<?, ?> empty) || !empty.isEmpty()) {
             // Some languages write an empty list as an empty object.
-            faults.add("the value of an upstream set must be a list");
+            errors.add("the value of an upstream set must be a list");
         }
-        return List.copyOf(faults);
+        return List.copyOf(errors);
     }
 
     /** The vhosts of this cluster that a valid upstream reads. */
@@ -97,44 +97,44 @@ public final class UpstreamReader {
                 .toList();
     }
 
-    private static Map<?, ?> object(Object value, String name, List<String> faults) {
+    private static Map<?, ?> requireObject(Object value, String name, List<String> errors) {
         if (value instanceof Map<?, ?> map) {
             return map;
         }
-        faults.add("the value of " + name + " must be an object");
+        errors.add("the value of " + name + " must be an object");
         return Map.of();
     }
 
-    private static void check(Map<?, ?> value, String mandatory, String name, List<String> faults) {
-        new TreeMap<>(value).forEach((key, given) -> {
-            KeyRule known = KEYS.get(String.valueOf(key));
-            if (known != null && (given == null || !known.isValid().test(given))) {
-                faults.add(key + " should be " + known.wanted() + ", actually was " + given);
-            } else if (known == null && !key.equals(mandatory)) {
-                faults.add("Key \"" + key + "\" is not known in " + name);
+    private static void validateKeys(Map<?, ?> value, String mandatoryKey, String name, List<String> errors) {
+        new TreeMap<>(value).forEach((key, actual) -> {
+            KeyRule rule = KEY_RULES.get(String.valueOf(key));
+            if (rule != null && (actual == null || !rule.isValid().test(actual))) {
+                errors.add(key + " should be " + rule.expected() + ", actually was " + actual);
+            } else if (rule == null && !key.equals(mandatoryKey)) {
+                errors.add("Key \"" + key + "\" is not known in " + name);
             }
         });
     }
 
     /** As in RabbitMQ, a URI without a vhost means that of the upstream. For a shovel it means "/". */
     private static List<BrokerAddress> addresses(ParameterDefinition upstream) {
-        return addresses(((Map<?, ?>) upstream.value()).get(URI), new ArrayList<>()).stream()
-                .map(each -> each.orVhost(upstream.vhost()))
+        return addresses(((Map<?, ?>) upstream.value()).get(URI_KEY), new ArrayList<>()).stream()
+                .map(address -> address.withDefaultVhost(upstream.vhost()))
                 .toList();
     }
 
-    private static List<BrokerAddress> addresses(@Nullable Object given, List<String> faults) {
-        List<?> texts = given instanceof List<?> list ? list : List.of(String.valueOf(given));
+    private static List<BrokerAddress> addresses(@Nullable Object actual, List<String> errors) {
+        List<?> uris = actual instanceof List<?> list ? list : List.of(String.valueOf(actual));
         List<BrokerAddress> addresses = new ArrayList<>();
-        for (Object each : texts) {
+        for (Object each : uris) {
             try {
                 addresses.add(BrokerAddress.parse(String.valueOf(each)));
             } catch (InvalidAddressException | IllegalArgumentException e) {
-                faults.add(URI + " " + e.getMessage());
+                errors.add(URI_KEY + " " + e.getMessage());
             }
         }
-        if (texts.isEmpty()) {
-            faults.add("uri must have at least one address");
+        if (uris.isEmpty()) {
+            errors.add("uri must have at least one address");
         }
         return List.copyOf(addresses);
     }
@@ -145,32 +145,32 @@ public final class UpstreamReader {
      * @param overrides may be empty
      * @return null when the parameter is not valid: it came from metadata of another version
      */
-    static @Nullable Upstream read(ParameterDefinition parameter, Map<?, ?> overrides, Upstream.LinkUsers authors) {
-        if (!faults(parameter).isEmpty()) {
+    static @Nullable Upstream read(ParameterDefinition parameter, Map<?, ?> overrides, Upstream.LinkUsers users) {
+        if (!validate(parameter).isEmpty()) {
             return null;
         }
         Map<Object, Object> values = new HashMap<>((Map<?, ?>) parameter.value());
         values.putAll(overrides);
         Map<String, Object> arguments = new TreeMap<>();
-        copy(values, "expires", arguments, "x-expires");
-        copy(values, "message-ttl", arguments, "x-message-ttl");
+        copyIfPresent(values, "expires", arguments, "x-expires");
+        copyIfPresent(values, "message-ttl", arguments, "x-message-ttl");
         if ("quorum".equals(values.get("queue-type"))) {
             arguments.put("x-queue-type", "quorum");
         } else {
-            copy(values, "ha-policy", arguments, "x-ha-policy");
+            copyIfPresent(values, "ha-policy", arguments, "x-ha-policy");
         }
-        arguments.put(FederationPlanner.PURPOSE, FederationPlanner.FEDERATION);
-        int prefetch = number(values, "prefetch-count", PREFETCH);
+        arguments.put(FederationPlanner.PURPOSE_ARGUMENT, FederationPlanner.FEDERATION);
+        int prefetch = intValue(values, "prefetch-count", DEFAULT_PREFETCH);
         return new Upstream(
                 parameter.name(),
-                authors,
+                users,
                 addresses(parameter),
-                text(values, "exchange"),
-                text(values, "queue"),
-                prefetch == 0 ? PREFETCH : Math.min(PREFETCH_MAX, prefetch),
-                number(values, "reconnect-delay", RECONNECT_SECONDS),
-                mode(values.get("ack-mode")),
-                Math.max(1, number(values, "max-hops", 1)),
+                optionalName(values, "exchange"),
+                optionalName(values, "queue"),
+                prefetch == 0 ? DEFAULT_PREFETCH : Math.min(MAX_PREFETCH, prefetch),
+                intValue(values, "reconnect-delay", DEFAULT_RECONNECT_SECONDS),
+                parseAckMode(values.get("ack-mode")),
+                Math.max(1, intValue(values, "max-hops", 1)),
                 Map.copyOf(arguments),
                 !"never".equals(values.get("resource-cleanup-mode")),
                 Boolean.TRUE.equals(values.get("trust-user-id")),
@@ -178,26 +178,26 @@ public final class UpstreamReader {
                 String.valueOf(values.getOrDefault("consumer-tag", "federation-link-" + parameter.name())));
     }
 
-    private static void copy(Map<?, ?> from, String key, Map<String, Object> to, String name) {
-        Object value = from.get(key);
+    private static void copyIfPresent(Map<?, ?> source, String key, Map<String, Object> target, String name) {
+        Object value = source.get(key);
         if (value != null) {
-            to.put(name, value);
+            target.put(name, value);
         }
     }
 
     /** An empty name stands for the same name as here. */
-    private static @Nullable String text(Map<?, ?> values, String key) {
+    private static @Nullable String optionalName(Map<?, ?> values, String key) {
         return values.get(key) instanceof String text && !text.isEmpty() ? text : null;
     }
 
-    private static int number(Map<?, ?> values, String key, int otherwise) {
-        return values.get(key) instanceof Number number ? number.intValue() : otherwise;
+    private static int intValue(Map<?, ?> values, String key, int defaultValue) {
+        return values.get(key) instanceof Number number ? number.intValue() : defaultValue;
     }
 
-    private static AckMode mode(@Nullable Object word) {
-        for (AckMode each : AckMode.values()) {
-            if (each.word().equals(word)) {
-                return each;
+    private static AckMode parseAckMode(@Nullable Object value) {
+        for (AckMode mode : AckMode.values()) {
+            if (mode.parameterValue().equals(value)) {
+                return mode;
             }
         }
         return AckMode.ON_CONFIRM;

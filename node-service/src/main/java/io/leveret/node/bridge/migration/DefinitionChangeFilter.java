@@ -25,85 +25,86 @@ public final class DefinitionChangeFilter {
     private static final String PARAMETERS = "parameters";
 
     /** What a queue needs, in the order of an import. */
-    public static final List<String> TOPOLOGY = List.of(VHOSTS, "exchanges", QUEUES, BINDINGS);
+    public static final List<String> TOPOLOGY_KINDS = List.of(VHOSTS, "exchanges", QUEUES, BINDINGS);
 
-    public static final List<String> ALL = Stream.concat(
-                    TOPOLOGY.stream(), Stream.of("users", "permissions", "topic_permissions", "policies", PARAMETERS))
+    public static final List<String> ALL_KINDS = Stream.concat(
+                    TOPOLOGY_KINDS.stream(),
+                    Stream.of("users", "permissions", "topic_permissions", "policies", PARAMETERS))
             .toList();
 
     private final List<String> kinds;
     /** The objects of the last round; null before the first. */
-    private @Nullable Set<JsonNode> seen;
+    private @Nullable Set<JsonNode> previousObjects;
 
     public DefinitionChangeFilter(List<String> kinds) {
         this.kinds = kinds;
     }
 
     private static List<Object> identity(String kind, JsonNode object) {
-        List<String> members = switch (kind) {
+        List<String> keyFields = switch (kind) {
             case "permissions", "topic_permissions" -> List.of(VHOST, "user", "exchange");
             case BINDINGS -> List.of(VHOST, "source", "destination", "destination_type", "routing_key", "arguments");
             default -> List.of(VHOST, "component", NAME);
         };
         List<Object> identity = new ArrayList<>(List.of(kind));
-        members.forEach(each -> identity.add(object.path(each)));
+        keyFields.forEach(field -> identity.add(object.path(field)));
         return identity;
     }
 
     private static boolean isExcluded(String kind, JsonNode object) {
-        return (kind.equals(PARAMETERS) && MigrationReview.isHeld(object))
+        return (kind.equals(PARAMETERS) && MigrationReview.isDeferred(object))
                 || (kind.equals(QUEUES) && object.path(NAME).asString("").equals(MigrationPlanner.TEST_QUEUE));
     }
 
     /** The part of one definitions file that is to be added to the cluster of the other. */
-    public ObjectNode between(JsonNode from, JsonNode to) {
+    public ObjectNode selectChanges(JsonNode source, JsonNode destination) {
         Set<List<Object>> present = new HashSet<>();
-        kinds.forEach(kind -> to.path(kind).forEach(each -> present.add(identity(kind, each))));
+        kinds.forEach(kind -> destination.path(kind).forEach(object -> present.add(identity(kind, object))));
         Set<List<JsonNode>> missingQueues = new HashSet<>();
-        Set<JsonNode> theirVhosts = new HashSet<>();
-        for (JsonNode each : from.path(QUEUES)) {
-            if (!present.contains(identity(QUEUES, each)) && !isExcluded(QUEUES, each)) {
-                missingQueues.add(List.of(each.path(VHOST), each.path(NAME)));
-                theirVhosts.add(each.path(VHOST));
+        Set<JsonNode> requiredVhosts = new HashSet<>();
+        for (JsonNode object : source.path(QUEUES)) {
+            if (!present.contains(identity(QUEUES, object)) && !isExcluded(QUEUES, object)) {
+                missingQueues.add(List.of(object.path(VHOST), object.path(NAME)));
+                requiredVhosts.add(object.path(VHOST));
             }
         }
-        ObjectNode wanted = JsonNodeFactory.instance.objectNode();
+        ObjectNode selected = JsonNodeFactory.instance.objectNode();
         for (String kind : kinds) {
-            for (JsonNode each : from.path(kind)) {
-                boolean isMissing = !present.contains(identity(kind, each));
+            for (JsonNode object : source.path(kind)) {
+                boolean isMissing = !present.contains(identity(kind, object));
                 boolean isNeeded = switch (kind) {
                     case QUEUES -> true;
-                    case VHOSTS -> theirVhosts.contains(each.path(NAME));
-                    case BINDINGS -> missingQueues.contains(List.of(each.path(VHOST), each.path("destination")));
+                    case VHOSTS -> requiredVhosts.contains(object.path(NAME));
+                    case BINDINGS -> missingQueues.contains(List.of(object.path(VHOST), object.path("destination")));
                     default -> false;
                 };
                 // What a client declares cannot be replaced, but users, permissions and policies can.
-                boolean isNew = seen == null
-                        ? isMissing && isHarmless(kind, each, present)
-                        : !seen.contains(each) && (isMissing || !TOPOLOGY.contains(kind));
-                if ((isNew || (isMissing && isNeeded)) && !isExcluded(kind, each)) {
-                    wanted.withArrayProperty(kind).add(each);
+                boolean isNew = previousObjects == null
+                        ? isMissing && isSafeToAdd(kind, object, present)
+                        : !previousObjects.contains(object) && (isMissing || !TOPOLOGY_KINDS.contains(kind));
+                if ((isNew || (isMissing && isNeeded)) && !isExcluded(kind, object)) {
+                    selected.withArrayProperty(kind).add(object);
                 }
             }
         }
-        return wanted;
+        return selected;
     }
 
     /** Without an earlier round, what is missing may have been deleted. A revoked right must not come back. */
-    private static boolean isHarmless(String kind, JsonNode object, Set<List<Object>> present) {
+    private static boolean isSafeToAdd(String kind, JsonNode object, Set<List<Object>> present) {
         JsonNode vhost = JsonNodeFactory.instance.objectNode().set(NAME, object.path(VHOST));
-        return TOPOLOGY.contains(kind) || (object.has(VHOST) && !present.contains(identity(VHOSTS, vhost)));
+        return TOPOLOGY_KINDS.contains(kind) || (object.has(VHOST) && !present.contains(identity(VHOSTS, vhost)));
     }
 
-    /** Ends a round. @param leftOut objects of the file that could not be added; new ones are tried again */
-    public void followed(JsonNode from, Collection<JsonNode> leftOut) {
-        Set<JsonNode> now = new HashSet<>();
-        kinds.forEach(kind -> from.path(kind).forEach(now::add));
-        for (JsonNode each : leftOut) {
-            if (seen == null || !seen.contains(each)) {
-                now.remove(each);
+    /** Ends a round. @param skipped objects of the file that could not be added; new ones are tried again */
+    public void completeRound(JsonNode source, Collection<JsonNode> skipped) {
+        Set<JsonNode> currentObjects = new HashSet<>();
+        kinds.forEach(kind -> source.path(kind).forEach(currentObjects::add));
+        for (JsonNode object : skipped) {
+            if (previousObjects == null || !previousObjects.contains(object)) {
+                currentObjects.remove(object);
             }
         }
-        seen = now;
+        previousObjects = currentObjects;
     }
 }

@@ -15,11 +15,11 @@ import tools.jackson.databind.JsonNode;
 
 /** Finds the users of another cluster that come from LDAP, OAuth 2 or HTTP, and so do not move with its definitions. Pure. */
 public final class ExternalUserCheck {
-    private static final String PLUGIN = "rabbitmq_auth_backend_";
+    private static final String PLUGIN_PREFIX = "rabbitmq_auth_backend_";
     private static final List<String> BACKENDS = List.of("http", "ldap", "oauth2");
 
     /** RabbitMQ lists the direct connections of its own shovels and federation links under these names. */
-    private static final Set<String> NO_USERS = Set.of("", "none", "rmq-internal");
+    private static final Set<String> INTERNAL_USER_NAMES = Set.of("", "none", "rmq-internal");
 
     private ExternalUserCheck() {}
 
@@ -30,58 +30,62 @@ public final class ExternalUserCheck {
      */
     public static List<MigrationFinding> findings(
             JsonNode definitions, JsonNode connections, JsonNode nodes, List<ChainLink> chain) {
-        Set<String> here = chain.stream()
+        Set<String> localBackends = chain.stream()
                 .flatMap(link -> Stream.of(link.authn(), link.authz()))
                 .filter(backend -> !backend.equals(AuthBackend.INTERNAL))
                 .collect(Collectors.toCollection(TreeSet::new));
         List<MigrationFinding> findings = new ArrayList<>();
         for (String backend : BACKENDS) {
-            if (!here.contains(backend) && isEnabled(PLUGIN + backend, nodes)) {
+            if (!localBackends.contains(backend) && isEnabled(PLUGIN_PREFIX + backend, nodes)) {
                 findings.add(new MigrationFinding(
                         "plugins",
                         null,
-                        PLUGIN + backend,
+                        PLUGIN_PREFIX + backend,
                         MigrationFinding.DIFFERENT,
                         "is enabled there, but " + backend + " is not in auth_backends here. If it is in use, "
                                 + advice("auth_" + backend + ".*")));
             }
         }
-        undefined(definitions, connections).forEach((user, count) -> findings.add(user(user, count, here)));
+        undefinedUsers(definitions, connections)
+                .forEach((user, count) -> findings.add(userFinding(user, count, localBackends)));
         return findings;
     }
 
     private static boolean isEnabled(String plugin, JsonNode nodes) {
         return nodes.values().stream()
                 .flatMap(node -> node.path("enabled_plugins").values().stream())
-                .anyMatch(each -> each.asString("").equals(plugin));
+                .anyMatch(element -> element.asString("").equals(plugin));
     }
 
     /** The number of connections of each user who is not in the definitions. */
-    private static Map<String, Integer> undefined(JsonNode definitions, JsonNode connections) {
+    private static Map<String, Integer> undefinedUsers(JsonNode definitions, JsonNode connections) {
         Map<String, Integer> users = new TreeMap<>();
-        connections.forEach(each -> users.merge(each.path("user").asString(""), 1, Integer::sum));
-        definitions.path("users").forEach(each -> users.remove(each.path("name").asString("")));
-        users.keySet().removeAll(NO_USERS);
+        connections.forEach(element -> users.merge(element.path("user").asString(""), 1, Integer::sum));
+        definitions
+                .path("users")
+                .forEach(element -> users.remove(element.path("name").asString("")));
+        users.keySet().removeAll(INTERNAL_USER_NAMES);
         return users;
     }
 
-    private static MigrationFinding user(String name, int connections, Set<String> here) {
-        String found = "has " + (connections == 1 ? "1 connection" : connections + " connections")
+    private static MigrationFinding userFinding(String name, int connections, Set<String> localBackends) {
+        String description = "has " + (connections == 1 ? "1 connection" : connections + " connections")
                 + " there, but is not in the definitions, so it comes from an external backend";
-        return here.isEmpty()
+        return localBackends.isEmpty()
                 ? new MigrationFinding(
                         "users",
                         null,
                         name,
                         MigrationFinding.IMPOSSIBLE,
-                        found + ", and this cluster has none: " + advice("auth_ldap.*, auth_oauth2.* or auth_http.*"))
+                        description + ", and this cluster has none: "
+                                + advice("auth_ldap.*, auth_oauth2.* or auth_http.*"))
                 : new MigrationFinding(
                         "users",
                         null,
                         name,
                         MigrationFinding.DIFFERENT,
-                        found + ". Check with 'leveretctl explain_login' that " + String.join(" or ", here)
-                                + " accepts it here");
+                        description + ". Check with 'leveretctl explain_login' that "
+                                + String.join(" or ", localBackends) + " accepts it here");
     }
 
     private static String advice(String keys) {

@@ -19,28 +19,29 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bridge between a queue here and the queue of the same name in the other cluster.
  *
- * @param there addresses of the other cluster, with the vhost
- * @param isBack whether it takes messages here and gives them to the other cluster
+ * @param remoteAddresses addresses of the other cluster, with the vhost
+ * @param isReverse whether it takes messages here and gives them to the other cluster
  */
 public record MigrationLink(
         QueueDefinition queue,
-        List<BrokerAddress> there,
-        boolean isBack,
+        List<BrokerAddress> remoteAddresses,
+        boolean isReverse,
         boolean isDraining,
-        @Nullable Creator author) implements BridgePlan {
+        @Nullable Creator author)
+        implements BridgePlan {
     /** What the other cluster shows as the name of the connections. */
     public static final String CONNECTION_NAME = "Leveret migration";
 
     private static final int PREFETCH = 1_000;
     private static final int RECONNECT_SECONDS = 2;
     /** The clients of the side that gives go first. */
-    private static final Map<String, Object> LAST = Map.of("x-priority", -1);
+    private static final Map<String, Object> LOW_PRIORITY_ARGUMENTS = Map.of("x-priority", -1);
 
     public QueueName name() {
         return queue.name();
     }
 
-    private List<BrokerAddress> here() {
+    private List<BrokerAddress> localAddresses() {
         return List.of(BrokerAddress.local(name().vhost()));
     }
 
@@ -50,7 +51,7 @@ public record MigrationLink(
     }
 
     @Override
-    public String shown() {
+    public String displayName() {
         return "the migration of queue '" + name().value() + "' in vhost '" + name().vhost() + "'";
     }
 
@@ -65,20 +66,27 @@ public record MigrationLink(
     }
 
     @Override
-    public SourceSettings from() {
-        SourceSpec place = new SourceSpec.ExistingQueue(name().value(), queue.isAutoDelete());
-        return new SourceSettings(isBack ? here() : there, place, LAST, PREFETCH, SourceSettings.FOREVER, true);
+    public SourceSettings source() {
+        SourceSpec spec = new SourceSpec.ExistingQueue(name().value(), queue.isAutoDelete());
+        return new SourceSettings(
+                isReverse ? localAddresses() : remoteAddresses,
+                spec,
+                LOW_PRIORITY_ARGUMENTS,
+                PREFETCH,
+                SourceSettings.UNLIMITED,
+                true);
     }
 
     @Override
-    public TargetSettings to() {
-        return new TargetSettings(isBack ? there : here(), name().value(), null, queue.arguments(), !isBack);
+    public TargetSettings target() {
+        return new TargetSettings(
+                isReverse ? remoteAddresses : localAddresses(), name().value(), null, queue.arguments(), !isReverse);
     }
 
     @Override
-    public boolean continues(BridgePlan running) {
-        return running instanceof MigrationLink link
-                && equals(new MigrationLink(link.queue, link.there, link.isBack, isDraining, author));
+    public boolean isCompatibleWith(BridgePlan runningPlan) {
+        return runningPlan instanceof MigrationLink link
+                && equals(new MigrationLink(link.queue, link.remoteAddresses, link.isReverse, isDraining, author));
     }
 
     @Override
@@ -93,28 +101,30 @@ public record MigrationLink(
 
     /** A migration spans all vhosts, so it takes the tag instead of permissions. */
     @Override
-    public void checkAuthor(BridgePermissions rights) {
-        rights.of(author).administer("the migration");
+    public void checkCreatorPermissions(BridgePermissions permissions) {
+        permissions.checkerFor(author).checkAdministrator("the migration");
     }
 
     @Override
-    public @Nullable Creator reader() {
+    public @Nullable Creator sourceUser() {
         return null;
     }
 
     @Override
-    public @Nullable Creator writer() {
+    public @Nullable Creator targetUser() {
         return null;
     }
 
     @Override
-    public MessageTransformer stamp(BridgeEndpoints route) {
-        return isBack ? MigrationTransformers.back(name().value()) : (taken, nowMillis) -> taken.message();
+    public MessageTransformer transformer(BridgeEndpoints endpoints) {
+        return isReverse
+                ? MigrationTransformers.forReverseMigration(name().value())
+                : (delivery, nowMillis) -> delivery.message();
     }
 
     /** The bridge runs where its messages are stored. */
     @Override
-    public QueueName companion() {
+    public QueueName colocatedQueue() {
         return name();
     }
 }

@@ -24,39 +24,44 @@ public final class MigrationPlanner implements Planner {
 
     private static final String TASK_PREFIX = "migration ";
 
-    private static final String WAY_OUT = "Run 'leveretctl migrate finish --force', and start again";
+    private static final String RECOVERY_HINT = "Run 'leveretctl migrate finish --force', and start again";
 
-    private volatile boolean isUnderWay;
+    private volatile boolean isInProgress;
 
     @Override
-    public void plan(ClusterImage image, Plans into) {
+    public void plan(ClusterImage image, Plans plans) {
         Migration migration = image.definitions().internal().migration();
-        isUnderWay = migration != null;
+        isInProgress = migration != null;
         if (migration != null) {
-            image.definitions().vhosts().keySet().forEach(vhost -> plan(migration, vhost, image.definitions(), into));
+            image.definitions().vhosts().keySet().forEach(vhost -> plan(migration, vhost, image.definitions(), plans));
         }
     }
 
-    private static void plan(Migration migration, VhostName vhost, DefinitionsImage image, Plans into) {
+    private static void plan(Migration migration, VhostName vhost, DefinitionsImage image, Plans plans) {
         List<QueueDefinition> queues = image.queues(vhost).values().stream()
-                .filter(MigrationPlanner::isLinked)
+                .filter(MigrationPlanner::isMigratable)
                 .toList();
         try {
-            List<BrokerAddress> there = addresses(migration, vhost);
-            List<BoundedPattern> draining = draining(migration);
-            for (QueueDefinition each : queues) {
-                String name = each.name().value();
+            List<BrokerAddress> remoteAddresses = addresses(migration, vhost);
+            List<BoundedPattern> drainPatterns = compileDrainPatterns(migration);
+            for (QueueDefinition queue : queues) {
+                String name = queue.name().value();
                 boolean isDraining =
-                        name.equals(TEST_QUEUE) || draining.stream().anyMatch(pattern -> pattern.isIn(name));
-                Plans.Subject link = subject(each);
-                into.attempt(
-                        link,
-                        () -> into.add(
-                                link.task(),
-                                new MigrationLink(each, there, migration.isBack(), isDraining, migration.author())));
+                        name.equals(TEST_QUEUE) || drainPatterns.stream().anyMatch(pattern -> pattern.isIn(name));
+                Plans.Subject linkSubject = subject(queue);
+                plans.tryPlan(
+                        linkSubject,
+                        () -> plans.add(
+                                linkSubject.task(),
+                                new MigrationLink(
+                                        queue,
+                                        remoteAddresses,
+                                        migration.isReverse(),
+                                        isDraining,
+                                        migration.author())));
             }
         } catch (BridgeException e) {
-            queues.forEach(each -> into.fail(subject(each), e.getMessage() + ". " + WAY_OUT));
+            queues.forEach(queue -> plans.recordFailure(subject(queue), e.getMessage() + ". " + RECOVERY_HINT));
         }
     }
 
@@ -66,7 +71,7 @@ public final class MigrationPlanner implements Planner {
                 TASK_PREFIX + name.vhost() + '\0' + name.value(), "migration of queue", name.vhost(), name.value());
     }
 
-    private static List<BoundedPattern> draining(Migration migration) throws BridgeException {
+    private static List<BoundedPattern> compileDrainPatterns(Migration migration) throws BridgeException {
         try {
             return migration.draining().stream().map(BoundedPattern::compile).toList();
         } catch (IllegalArgumentException e) {
@@ -75,7 +80,7 @@ public final class MigrationPlanner implements Planner {
     }
 
     /** An exclusive queue belongs to one connection, and nobody can empty a stream. */
-    private static boolean isLinked(QueueDefinition queue) {
+    private static boolean isMigratable(QueueDefinition queue) {
         return !queue.isExclusive() && !"stream".equals(queue.arguments().get("x-queue-type"));
     }
 
@@ -83,26 +88,26 @@ public final class MigrationPlanner implements Planner {
     public static List<BrokerAddress> addresses(Migration migration, VhostName vhost) throws BridgeException {
 
         List<BrokerAddress> addresses = new ArrayList<>();
-        String fault = "is missing";
+        String error = "is missing";
         for (String broker : migration.brokers()) {
             try {
-                BrokerAddress address = BrokerAddress.parse(broker).orVhost(vhost);
+                BrokerAddress address = BrokerAddress.parse(broker).withDefaultVhost(vhost);
                 if (!address.isLocal()) {
                     addresses.add(address);
                 }
             } catch (InvalidAddressException e) {
-                fault = String.valueOf(e.getMessage());
+                error = String.valueOf(e.getMessage());
             }
         }
         if (addresses.isEmpty()) {
-            throw new BridgeException("the AMQP address of the other cluster " + fault);
+            throw new BridgeException("the AMQP address of the other cluster " + error);
         }
         return addresses;
     }
 
     @Override
-    public boolean isConcerned(ClusterDelta delta) {
-        return isUnderWay
+    public boolean isAffectedBy(ClusterDelta delta) {
+        return isInProgress
                 && (!delta.definitions().equals(DefinitionsDelta.NONE)
                         || !delta.placements().isEmpty());
     }

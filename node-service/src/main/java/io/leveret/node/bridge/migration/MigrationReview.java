@@ -16,7 +16,8 @@ import tools.jackson.databind.JsonNode;
 /** Says of each object of another cluster what becomes of it here. Pure. */
 public final class MigrationReview {
     /** Parameters that work by themselves, and would work in both clusters at a time. */
-    private static final Set<String> HELD = Set.of("shovel", "federation-upstream", "federation-upstream-set");
+    private static final Set<String> DEFERRED_COMPONENTS =
+            Set.of("shovel", "federation-upstream", "federation-upstream-set");
 
     private static final Set<String> KNOWN_LISTENERS =
             Set.of("amqp", "amqp/ssl", "clustering", "http", "https", "http/prometheus", "https/prometheus");
@@ -26,72 +27,72 @@ public final class MigrationReview {
     private static final String QUEUES = "queues";
 
     private final JsonNode definitions;
-    private final Map<String, JsonNode> live = new HashMap<>();
-    private final BiFunction<String, JsonNode, @Nullable String> faults;
+    private final Map<String, JsonNode> liveQueues = new HashMap<>();
+    private final BiFunction<String, JsonNode, @Nullable String> validator;
     private final Difference policyDifferences;
-    private final Predicate<String> isUserHere;
+    private final Predicate<String> isLocalUser;
     private final List<MigrationFinding> findings = new ArrayList<>();
 
     /**
      * @param definitions a definitions file
      * @param queues the answer of {@code /api/queues}; empty when the other cluster was not asked
-     * @param faults why an object cannot be added here, by its kind; null when it can
+     * @param validator why an object cannot be added here, by its kind; null when it can
      * @param policyDifferences how the policy or the mirrors of a queue differ here, or how a policy applies differently
-     * @param isUserHere whether this cluster has a user of that name
+     * @param isLocalUser whether this cluster has a user of that name
      */
     public MigrationReview(
             JsonNode definitions,
             JsonNode queues,
-            BiFunction<String, JsonNode, @Nullable String> faults,
+            BiFunction<String, JsonNode, @Nullable String> validator,
             Difference policyDifferences,
-            Predicate<String> isUserHere) {
+            Predicate<String> isLocalUser) {
         this.definitions = definitions;
-        queues.forEach(each -> live.put(key(each), each));
-        this.faults = faults;
+        queues.forEach(element -> liveQueues.put(queueKey(element), element));
+        this.validator = validator;
         this.policyDifferences = policyDifferences;
-        this.isUserHere = isUserHere;
+        this.isLocalUser = isLocalUser;
     }
 
     /** Whether a parameter is added only when the migration is finished. */
-    public static boolean isHeld(JsonNode parameter) {
-        return HELD.contains(parameter.path("component").asString(""));
+    public static boolean isDeferred(JsonNode parameter) {
+        return DEFERRED_COMPONENTS.contains(parameter.path("component").asString(""));
     }
 
-    private static String key(JsonNode queue) {
+    private static String queueKey(JsonNode queue) {
         return queue.path("vhost").asString("") + '\0' + queue.path(NAME).asString("");
     }
 
     /** @param listeners as {@code /api/overview} lists them; empty when the other cluster was not asked */
     public List<MigrationFinding> findings(JsonNode listeners) {
-        for (JsonNode each : listeners) {
-            String protocol = each.path("protocol").asString("");
+        for (JsonNode element : listeners) {
+            String protocol = element.path("protocol").asString("");
             if (protocol.contains("stomp")) {
                 String plugin = protocol.contains("web") ? Plugins.WEB_STOMP : Plugins.STOMP;
-                add(
+                addFinding(
                         "listeners",
-                        each,
+                        element,
                         protocol,
                         MigrationFinding.DIFFERENT,
                         "opens here only on nodes that have " + plugin + " enabled");
             } else if (!KNOWN_LISTENERS.contains(protocol)) {
-                add(
+                addFinding(
                         "listeners",
-                        each,
+                        element,
                         protocol,
                         MigrationFinding.IMPOSSIBLE,
                         "its clients cannot move, because Leveret speaks AMQP 0-9-1 and STOMP only");
             }
         }
-        all("users", this::user);
-        all("vhosts", each -> null);
-        all("permissions", each -> null);
-        all("topic_permissions", each -> null);
-        all("global_parameters", each -> null);
-        all("parameters", MigrationReview::parameter);
-        all("policies", MigrationReview::policy);
-        all(QUEUES, each -> null);
-        all("exchanges", each -> null);
-        all("bindings", each -> null);
+        reviewAll("users", this::userNote);
+        reviewAll("vhosts", element -> null);
+        reviewAll("permissions", element -> null);
+        reviewAll("topic_permissions", element -> null);
+        reviewAll("global_parameters", element -> null);
+        reviewAll("parameters", MigrationReview::parameterNote);
+        reviewAll("policies", MigrationReview::policyNote);
+        reviewAll(QUEUES, element -> null);
+        reviewAll("exchanges", element -> null);
+        reviewAll("bindings", element -> null);
         return findings;
     }
 
@@ -99,27 +100,34 @@ public final class MigrationReview {
     @FunctionalInterface
     public interface Difference {
         @Nullable
-        String of(JsonNode object);
+        String describe(JsonNode object);
     }
 
-    private void all(String kind, Difference difference) {
-        for (JsonNode each : definitions.path(kind)) {
-            String fault = faults.apply(kind, each);
-            String note = fault == null ? both(policyDifferences.of(each), difference.of(each)) : fault;
-            String result = fault != null
+    private void reviewAll(String kind, Difference difference) {
+        for (JsonNode element : definitions.path(kind)) {
+            String error = validator.apply(kind, element);
+            String note = error == null
+                    ? joinNotes(policyDifferences.describe(element), difference.describe(element))
+                    : error;
+            String result = error != null
                     ? MigrationFinding.IMPOSSIBLE
                     : note == null ? MigrationFinding.SAME : MigrationFinding.DIFFERENT;
-            boolean isMovingQueue = fault == null && kind.equals(QUEUES);
-            add(kind, each, name(kind, each), result, isMovingQueue ? both(note, warning(each)) : note);
+            boolean isMovingQueue = error == null && kind.equals(QUEUES);
+            addFinding(
+                    kind,
+                    element,
+                    displayName(kind, element),
+                    result,
+                    isMovingQueue ? joinNotes(note, queueWarning(element)) : note);
         }
     }
 
-    private static @Nullable String both(@Nullable String first, @Nullable String second) {
+    private static @Nullable String joinNotes(@Nullable String first, @Nullable String second) {
         return first == null ? second : second == null ? first : first + "; " + second;
     }
 
     /** What an operator knows an object of a definitions file by. */
-    public static String name(String kind, JsonNode object) {
+    public static String displayName(String kind, JsonNode object) {
         return switch (kind) {
             case "bindings" ->
                 object.path("source").asString("") + " -> "
@@ -129,22 +137,22 @@ public final class MigrationReview {
         };
     }
 
-    private void add(String kind, JsonNode object, String name, String result, @Nullable String note) {
+    private void addFinding(String kind, JsonNode object, String name, String result, @Nullable String note) {
         JsonNode vhost = object.path("vhost");
         findings.add(new MigrationFinding(kind, vhost.isString() ? vhost.stringValue() : null, name, result, note));
     }
 
-    private @Nullable String user(JsonNode user) {
-        return isUserHere.test(user.path(NAME).asString(""))
+    private @Nullable String userNote(JsonNode user) {
+        return isLocalUser.test(user.path(NAME).asString(""))
                 ? "replaces the user of this name here, with its password and tags"
                 : null;
     }
 
-    private static @Nullable String parameter(JsonNode parameter) {
-        return isHeld(parameter) ? "is added when the migration is finished, so that it does not work twice" : null;
+    private static @Nullable String parameterNote(JsonNode parameter) {
+        return isDeferred(parameter) ? "is added when the migration is finished, so that it does not work twice" : null;
     }
 
-    private static @Nullable String policy(JsonNode policy) {
+    private static @Nullable String policyNote(JsonNode policy) {
         for (String key : PolicyKeys.NOT_FOR_CLASSIC_QUEUES) {
             if (policy.path("definition").has(key) && !QUORUM_KEYS_WITH_EFFECT.contains(key)) {
                 return "applies to quorum queues only, where " + key + " has no effect here";
@@ -154,21 +162,21 @@ public final class MigrationReview {
     }
 
     /** What could stop a queue on its way. */
-    private @Nullable String warning(JsonNode queue) {
-        JsonNode now = live.get(key(queue));
-        if (now == null) {
+    private @Nullable String queueWarning(JsonNode queue) {
+        JsonNode liveQueue = liveQueues.get(queueKey(queue));
+        if (liveQueue == null) {
             return null;
         }
-        String state = now.path("state").asString("running");
+        String state = liveQueue.path("state").asString("running");
         if (!state.equals("running") && !state.equals("idle") && !state.equals("flow")) {
             return "is " + state + " there, so its messages cannot move now";
         }
-        int mirrors = now.path("slave_nodes").size();
-        boolean isPolicyAsking = now.path("effective_policy_definition").has(PolicyKeys.HA_MODE);
-        if (now.path("synchronised_slave_nodes").size() < mirrors) {
+        int mirrorCount = liveQueue.path("slave_nodes").size();
+        boolean hasMirrorPolicy = liveQueue.path("effective_policy_definition").has(PolicyKeys.HA_MODE);
+        if (liveQueue.path("synchronised_slave_nodes").size() < mirrorCount) {
             return "has mirrors there that are not synchronised. Synchronise it before its node "
-                    + now.path("node").asString("") + " stops";
-        } else if (mirrors == 0 && isPolicyAsking) {
+                    + liveQueue.path("node").asString("") + " stops";
+        } else if (mirrorCount == 0 && hasMirrorPolicy) {
             return "has no mirror there, although its policy asks for one";
         }
         return null;

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /** How a migration changes messages on the way back. On the way here they stay as they are. Pure. */
 final class MigrationTransformers {
-    private static final String COPIES = "CC";
+    private static final String CC_HEADER = "CC";
 
     private MigrationTransformers() {}
 
@@ -20,23 +20,23 @@ final class MigrationTransformers {
      * A message for a queue of the other cluster is published through its default exchange, the only way into one queue.
      * There CC would route copies again, and the user id must be that of the bridge. Headers keep the originals.
      */
-    static MessageTransformer back(String queue) {
-        return (taken, nowMillis) -> {
-            Message message = taken.message();
-            MessageProperties known = MessageProperties.of(message);
-            Map<String, Object> origin = new TreeMap<>();
-            origin.put("x-original-exchange", message.exchange());
-            origin.put("x-original-routing-key", message.routingKey());
-            List<EncodedValue> copies = known.headerElements(COPIES);
-            if (!copies.isEmpty()) {
-                origin.put("x-original-cc", copies);
+    static MessageTransformer forReverseMigration(String queue) {
+        return (delivery, nowMillis) -> {
+            Message message = delivery.message();
+            MessageProperties original = MessageProperties.of(message);
+            Map<String, Object> originalHeaders = new TreeMap<>();
+            originalHeaders.put("x-original-exchange", message.exchange());
+            originalHeaders.put("x-original-routing-key", message.routingKey());
+            List<EncodedValue> ccKeys = original.headerElements(CC_HEADER);
+            if (!ccKeys.isEmpty()) {
+                originalHeaders.put("x-original-cc", ccKeys);
             }
-            String user = known.text(Property.USER_ID);
+            String user = original.text(Property.USER_ID);
             if (user != null) {
-                origin.put("x-original-user-id", user);
+                originalHeaders.put("x-original-user-id", user);
             }
-            byte[] header = known.toBuilder()
-                    .changeHeaders(Set.of(COPIES), origin)
+            byte[] header = original.toBuilder()
+                    .changeHeaders(Set.of(CC_HEADER), originalHeaders)
                     .text(Property.USER_ID, null)
                     .toBytes();
             return new Message("", queue, header, message.body(), message.isPersistent());

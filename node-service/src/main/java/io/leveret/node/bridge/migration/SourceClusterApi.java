@@ -26,21 +26,21 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The HTTP API of the cluster that is left. Its calls block. Any thread. */
 public final class SourceClusterApi {
-    private static final String WANTED = "the address of the other cluster must be that of its HTTP API, with an"
+    private static final String ADDRESS_HINT = "the address of the other cluster must be that of its HTTP API, with an"
             + " administrator: http://user:password@host:15672";
 
-    private static final int CONNECT_MILLIS_MAX = 5_000;
-    private static final int SILENCE_MILLIS_MAX = 20_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
+    private static final int READ_TIMEOUT_MILLIS = 20_000;
 
     /** The definitions of 100,000 queues take about 20 MB. */
-    private static final int ANSWER_BYTES_MAX = 64 << 20;
+    private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
     private static final int UNAUTHORIZED = 401;
-    private static final int REFUSAL_MIN = 400;
-    private static final int OK_MAX = 299;
+    private static final int MIN_ERROR_STATUS = 400;
+    private static final int MAX_SUCCESS_STATUS = 299;
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    private final String base;
+    private final String baseUrl;
     private final String host;
     private final String user;
     private final String password;
@@ -49,17 +49,17 @@ public final class SourceClusterApi {
 
     /** @param address such as {@code http://user:password@host:15672}, perhaps with the TLS parameters of an AMQP URI */
     public SourceClusterApi(String address) throws MigrationException {
-        HostUri uri = parsed(address);
+        HostUri uri = parseAddress(address);
         if (uri.user() == null
                 || uri.password() == null
                 || !List.of("http", "https").contains(uri.scheme())) {
-            throw new MigrationException(WANTED);
+            throw new MigrationException(ADDRESS_HINT);
         }
         host = uri.host();
         user = uri.user();
         password = uri.password();
 
-        base = uri.scheme() + "://" + host + (uri.port() < 0 ? "" : ":" + uri.port())
+        baseUrl = uri.scheme() + "://" + host + (uri.port() < 0 ? "" : ":" + uri.port())
                 + uri.rawPath().replaceFirst("/+$", "");
         try {
             tls = ClientTls.of(uri.options(), true);
@@ -72,12 +72,12 @@ public final class SourceClusterApi {
     }
 
     /** The exception of an invalid URI has its text, so it is not passed on. */
-    private static HostUri parsed(String address) throws MigrationException {
+    private static HostUri parseAddress(String address) throws MigrationException {
         try {
             return HostUri.parse(address);
         } catch (URISyntaxException e) {
             throw new MigrationException(
-                    WANTED + ". Write special characters of a password as %40 for @, %2F for /, and so on");
+                    ADDRESS_HINT + ". Write special characters of a password as %40 for @, %2F for /, and so on");
         }
     }
 
@@ -86,8 +86,8 @@ public final class SourceClusterApi {
     }
 
     /** The address without user and password. */
-    public String shown() {
-        return base;
+    public String baseUrl() {
+        return baseUrl;
     }
 
     /** @param path such as {@code /api/overview} */
@@ -105,18 +105,18 @@ public final class SourceClusterApi {
                     request.getOutputStream().write(body == null ? new byte[0] : JSON.writeValueAsBytes(body));
                 }
                 int status = request.getResponseCode();
-                InputStream in = status >= REFUSAL_MIN ? request.getErrorStream() : request.getInputStream();
-                byte[] answer = in == null ? new byte[0] : in.readNBytes(ANSWER_BYTES_MAX + 1);
-                check(path, status, answer);
-                return answer.length == 0 ? JSON.createObjectNode() : JSON.readTree(answer);
+                InputStream in = status >= MIN_ERROR_STATUS ? request.getErrorStream() : request.getInputStream();
+                byte[] responseBody = in == null ? new byte[0] : in.readNBytes(MAX_RESPONSE_BYTES + 1);
+                checkResponse(path, status, responseBody);
+                return responseBody.length == 0 ? JSON.createObjectNode() : JSON.readTree(responseBody);
             } finally {
                 request.disconnect();
             }
         } catch (IOException e) {
-            throw new MigrationException("request to " + base + " failed: " + Causes.describe(e));
+            throw new MigrationException("request to " + baseUrl + " failed: " + Causes.describe(e));
         } catch (JacksonException e) {
             throw new MigrationException(
-                    base + path + " did not return JSON. Check that this is the address of RabbitMQ's HTTP API");
+                    baseUrl + path + " did not return JSON. Check that this is the address of RabbitMQ's HTTP API");
         }
     }
 
@@ -125,30 +125,30 @@ public final class SourceClusterApi {
         String credentials =
                 Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
         HttpURLConnection request =
-                (HttpURLConnection) URI.create(base + path).toURL().openConnection();
-        if (request instanceof HttpsURLConnection secure) {
-            tls.applyTo(secure);
+                (HttpURLConnection) URI.create(baseUrl + path).toURL().openConnection();
+        if (request instanceof HttpsURLConnection httpsRequest) {
+            tls.applyTo(httpsRequest);
         }
         request.setRequestMethod(method);
         request.setInstanceFollowRedirects(false);
-        request.setConnectTimeout(CONNECT_MILLIS_MAX);
-        request.setReadTimeout(SILENCE_MILLIS_MAX);
+        request.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
+        request.setReadTimeout(READ_TIMEOUT_MILLIS);
         request.setRequestProperty("Authorization", "Basic " + credentials);
         request.setRequestProperty("Accept", "application/json");
         request.setRequestProperty("Content-Type", "application/json");
         return request;
     }
 
-    private void check(String path, int status, byte[] answer) throws MigrationException {
+    private void checkResponse(String path, int status, byte[] responseBody) throws MigrationException {
         if (status == UNAUTHORIZED) {
-            throw new MigrationException("HTTP 401 from " + base + " for user '" + user
+            throw new MigrationException("HTTP 401 from " + baseUrl + " for user '" + user
                     + "': the password is wrong, or the user lacks the tag 'administrator'");
-        } else if (status > OK_MAX) {
-            throw new MigrationException(
-                    "HTTP " + status + " from " + base + path + ": " + new String(answer, StandardCharsets.UTF_8));
-        } else if (answer.length > ANSWER_BYTES_MAX) {
-            throw new MigrationException(
-                    "the response from " + base + path + " exceeds the limit of " + (ANSWER_BYTES_MAX >> 20) + " MiB");
+        } else if (status > MAX_SUCCESS_STATUS) {
+            throw new MigrationException("HTTP " + status + " from " + baseUrl + path + ": "
+                    + new String(responseBody, StandardCharsets.UTF_8));
+        } else if (responseBody.length > MAX_RESPONSE_BYTES) {
+            throw new MigrationException("the response from " + baseUrl + path + " exceeds the limit of "
+                    + (MAX_RESPONSE_BYTES >> 20) + " MiB");
         }
     }
 
@@ -157,23 +157,24 @@ public final class SourceClusterApi {
      * host names are unknown here, or fit in no URI, are left out. They inherit the query parameters.
      * After HTTPS they have TLS, and are verified as it is.
      */
-    public List<String> brokers() throws MigrationException {
-        return brokers(get("/api/overview"), SourceClusterApi::isKnown);
+    public List<String> amqpAddresses() throws MigrationException {
+        return amqpAddresses(get("/api/overview"), SourceClusterApi::isResolvable);
     }
 
-    List<String> brokers(JsonNode overview, Predicate<String> isKnown) throws MigrationException {
-        String asked = overview.path("node").asString("");
+    List<String> amqpAddresses(JsonNode overview, Predicate<String> isResolvable) throws MigrationException {
+        String apiNode = overview.path("node").asString("");
         Set<String> addresses = new LinkedHashSet<>();
         for (String protocol : isHttps() ? List.of("amqp/ssl") : List.of("amqp", "amqp/ssl")) {
-            for (boolean isAsked : new boolean[] {true, false}) {
-                for (JsonNode each : overview.path("listeners")) {
-                    String node = each.path("node").asString("");
-                    String at = isAsked ? host : node.substring(node.indexOf('@') + 1);
-                    String address = address(protocol.equals("amqp") ? "amqp" : "amqps", at, each.path("port"));
-                    if (each.path("protocol").asString("").equals(protocol)
-                            && node.equals(asked) == isAsked
+            for (boolean isApiNode : new boolean[] {true, false}) {
+                for (JsonNode listener : overview.path("listeners")) {
+                    String node = listener.path("node").asString("");
+                    String nodeHost = isApiNode ? host : node.substring(node.indexOf('@') + 1);
+                    String address =
+                            buildAddress(protocol.equals("amqp") ? "amqp" : "amqps", nodeHost, listener.path("port"));
+                    if (listener.path("protocol").asString("").equals(protocol)
+                            && node.equals(apiNode) == isApiNode
                             && isUsable(address)
-                            && isKnown.test(at)) {
+                            && isResolvable.test(nodeHost)) {
                         addresses.add(address);
                     }
                 }
@@ -183,21 +184,22 @@ public final class SourceClusterApi {
             }
         }
         if (isHttps()) {
-            throw new MigrationException(base + " reports no AMQP listener with TLS (its statistics may be disabled)."
-                    + " Give the URIs with --amqp amqps://user:password@host?verify=verify_peer, or with amqp:// to send"
-                    + " the password and the messages unencrypted");
+            throw new MigrationException(
+                    baseUrl + " reports no AMQP listener with TLS (its statistics may be disabled)."
+                            + " Give the URIs with --amqp amqps://user:password@host?verify=verify_peer, or with amqp:// to send"
+                            + " the password and the messages unencrypted");
         }
-        throw new MigrationException(base + " reports no AMQP listener (its statistics may be disabled)."
+        throw new MigrationException(baseUrl + " reports no AMQP listener (its statistics may be disabled)."
                 + " Give the URIs with --amqp amqp://user:password@host");
     }
 
     private boolean isHttps() {
-        return base.startsWith("https");
+        return baseUrl.startsWith("https");
     }
 
-    private String address(String scheme, String at, JsonNode port) {
-        return scheme + "://" + PercentEncoding.encode(user) + ":" + PercentEncoding.encode(password) + "@" + at + ":"
-                + port.asInt(-1) + (amqpQuery.isEmpty() ? "" : "?" + amqpQuery);
+    private String buildAddress(String scheme, String nodeHost, JsonNode port) {
+        return scheme + "://" + PercentEncoding.encode(user) + ":" + PercentEncoding.encode(password) + "@" + nodeHost
+                + ":" + port.asInt(-1) + (amqpQuery.isEmpty() ? "" : "?" + amqpQuery);
     }
 
     private static boolean isUsable(String address) {
@@ -208,7 +210,7 @@ public final class SourceClusterApi {
         }
     }
 
-    private static boolean isKnown(String host) {
+    private static boolean isResolvable(String host) {
         try {
             InetAddress.getByName(host);
             return true;
@@ -220,8 +222,8 @@ public final class SourceClusterApi {
     /** A path of the API from its segments, which are encoded. */
     public static String path(String... segments) {
         StringBuilder path = new StringBuilder("/api");
-        for (String each : segments) {
-            path.append('/').append(PercentEncoding.encode(each));
+        for (String segment : segments) {
+            path.append('/').append(PercentEncoding.encode(segment));
         }
         return path.toString();
     }

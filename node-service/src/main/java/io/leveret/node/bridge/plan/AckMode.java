@@ -9,14 +9,14 @@ public enum AckMode {
     /** Before it is published. A failure may lose messages. */
     NO_ACK("no-ack");
 
-    private final String word;
+    private final String parameterValue;
 
-    AckMode(String word) {
-        this.word = word;
+    AckMode(String parameterValue) {
+        this.parameterValue = parameterValue;
     }
 
     /** The word in parameters. */
-    public String word() {
-        return word;
+    public String parameterValue() {
+        return parameterValue;
     }
 }

@@ -8,11 +8,11 @@ import java.util.regex.Pattern;
  * @param uri the whole text, with the password
  */
 public record ApiAddress(String uri) {
-    private static final Pattern FORM = Pattern.compile("https?://[^/?#@:]+:[^/?#@]*@[^/?#@]+/?");
+    private static final Pattern URI_PATTERN = Pattern.compile("https?://[^/?#@:]+:[^/?#@]*@[^/?#@]+/?");
 
     /** @throws IllegalArgumentException if it has no host, user or password; the message does not have the text */
     public ApiAddress {
-        if (!FORM.matcher(uri).matches()) {
+        if (!URI_PATTERN.matcher(uri).matches()) {
             throw new IllegalArgumentException("must be like http://user:password@host:15672");
         }
     }

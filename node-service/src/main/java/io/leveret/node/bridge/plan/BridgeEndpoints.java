@@ -6,4 +6,4 @@ package io.leveret.node.bridge.plan;
  * @param clusterName the name of this cluster
  * @param sourceCluster the name that the broker of the source gives itself; empty when it gives none
  */
-public record BridgeEndpoints(String clusterName, BrokerAddress from, String sourceCluster, BrokerAddress to) {}
+public record BridgeEndpoints(String clusterName, BrokerAddress source, String sourceCluster, BrokerAddress target) {}

@@ -21,16 +21,16 @@ public final class BridgePermissions {
     }
 
     /** The rights of a user; for null those of the operator. */
-    public PermissionChecker of(@Nullable Creator user) {
+    public PermissionChecker checkerFor(@Nullable Creator user) {
         return new PermissionChecker(permissions, user);
     }
 
     /** Why the bridge may not run now; null if it may. */
-    public @Nullable String refusal(BridgePlan plan) {
+    public @Nullable String refusalReason(BridgePlan plan) {
         try {
-            plan.checkAuthor(this);
-            checkSource(plan.reader(), plan.from());
-            checkTarget(of(plan.writer()), plan.to());
+            plan.checkCreatorPermissions(this);
+            checkSource(plan.sourceUser(), plan.source());
+            checkTarget(checkerFor(plan.targetUser()), plan.target());
             return null;
         } catch (AccessRefusedException e) {
             return e.getMessage();
@@ -38,34 +38,34 @@ public final class BridgePermissions {
     }
 
     /** @throws AccessRefusedException unless the user may read the source, wherever it is in this cluster */
-    public void checkSource(@Nullable Creator user, SourceSettings from) {
-        PermissionChecker rights = of(user);
-        SourceSpec place = from.place();
-        for (BrokerAddress each : from.addresses()) {
-            if (user != null && each.isLocal()) {
-                VhostName vhost = each.localVhost();
-                rights.enter(vhost);
-                if (place instanceof SourceSpec.Queue queue) {
-                    rights.readQueue(new QueueName(vhost, queue.name()));
-                } else if (place instanceof SourceSpec.ExistingQueue queue) {
-                    rights.readQueue(new QueueName(vhost, queue.name()));
-                } else if (place instanceof SourceSpec.Exchange exchange) {
-                    rights.readExchange(new ExchangeName(vhost, exchange.name()), exchange.bindingKey());
-                } else if (place instanceof SourceSpec.FederatedExchange copy) {
-                    rights.readExchange(new ExchangeName(vhost, copy.exchange()));
+    public void checkSource(@Nullable Creator user, SourceSettings source) {
+        PermissionChecker checker = checkerFor(user);
+        SourceSpec spec = source.spec();
+        for (BrokerAddress address : source.addresses()) {
+            if (user != null && address.isLocal()) {
+                VhostName vhost = address.localVhost();
+                checker.checkVhostAccess(vhost);
+                if (spec instanceof SourceSpec.Queue queue) {
+                    checker.checkReadQueue(new QueueName(vhost, queue.name()));
+                } else if (spec instanceof SourceSpec.ExistingQueue queue) {
+                    checker.checkReadQueue(new QueueName(vhost, queue.name()));
+                } else if (spec instanceof SourceSpec.Exchange exchange) {
+                    checker.checkReadExchange(new ExchangeName(vhost, exchange.name()), exchange.bindingKey());
+                } else if (spec instanceof SourceSpec.FederatedExchange federated) {
+                    checker.checkReadExchange(new ExchangeName(vhost, federated.exchange()));
                 }
             }
         }
     }
 
     /** Without a queue or an exchange, each message names its own exchange, which the target checks. */
-    private static void checkTarget(PermissionChecker rights, TargetSettings to) {
-        String exchange = to.queue() == null ? to.exchange() : "";
-        for (BrokerAddress each : to.addresses()) {
-            if (each.isLocal()) {
-                rights.enter(each.localVhost());
+    private static void checkTarget(PermissionChecker checker, TargetSettings target) {
+        String exchange = target.queue() == null ? target.exchange() : "";
+        for (BrokerAddress address : target.addresses()) {
+            if (address.isLocal()) {
+                checker.checkVhostAccess(address.localVhost());
                 if (exchange != null) {
-                    rights.publish(new ExchangeName(each.localVhost(), exchange));
+                    checker.checkPublish(new ExchangeName(address.localVhost(), exchange));
                 }
             }
         }

@@ -16,7 +16,7 @@ public interface BridgePlan {
         FEDERATION,
         MIGRATION;
 
-        public String word() {
+        public String lowerCaseName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -32,14 +32,14 @@ public interface BridgePlan {
     Label label();
 
     /** A name for logs. */
-    String shown();
+    String displayName();
 
     /** What another broker shows as the name of the connection. Sources of the same name share a connection. */
     String connectionName();
 
-    SourceSettings from();
+    SourceSettings source();
 
-    TargetSettings to();
+    TargetSettings target();
 
     AckMode ackMode();
 
@@ -48,25 +48,25 @@ public interface BridgePlan {
 
     /** Whose permissions count at a source in this cluster; null for the operator, who may do everything. */
     @Nullable
-    Creator reader();
+    Creator sourceUser();
 
     /** Whose permissions count at a target in this cluster; null for the operator. */
     @Nullable
-    Creator writer();
+    Creator targetUser();
 
     /** Throws {@link io.leveret.node.broker.auth.AccessRefusedException} if a right is missing, besides those at the ends. */
-    default void checkAuthor(BridgePermissions rights) {}
+    default void checkCreatorPermissions(BridgePermissions permissions) {}
 
-    /** Changes messages on their way. @param route the two ends that are in use */
-    MessageTransformer stamp(BridgeEndpoints route);
+    /** Changes messages on their way. @param endpoints the two ends that are in use */
+    MessageTransformer transformer(BridgeEndpoints endpoints);
 
     /** What is declared at the source before the bridge reads it. */
-    default Declarations atSource() {
+    default Declarations sourceDeclarations() {
         return Declarations.NONE;
     }
 
     /** What is declared at the target before the bridge publishes. */
-    default Declarations atTarget() {
+    default Declarations targetDeclarations() {
         return Declarations.NONE;
     }
 
@@ -76,25 +76,25 @@ public interface BridgePlan {
     }
 
     /** The bridge runs on the node that leads this queue; null: on any node. */
-    default @Nullable QueueName companion() {
+    default @Nullable QueueName colocatedQueue() {
         return null;
     }
 
     /** This cluster follows the definitions of the source's vhost, too; null: only the messages. */
-    default @Nullable ApiAddress definitions() {
+    default @Nullable ApiAddress definitionsApi() {
         return null;
     }
 
     /** The plan comes from this node alone. The other nodes may not know it, so this one offers to run the bridge. */
-    default boolean isOfThisNode() {
+    default boolean isNodeLocal() {
         return false;
     }
 
     /**
      * Whether a running bridge can go on with this plan instead of its own. Only what {@link #isDraining} says may differ.
      */
-    default boolean continues(BridgePlan running) {
-        return equals(running);
+    default boolean isCompatibleWith(BridgePlan runningPlan) {
+        return equals(runningPlan);
     }
 
     /** For a bridge that works on demand: whether it takes all messages now, although nobody waits for them. */

@@ -26,22 +26,22 @@ import org.jspecify.annotations.Nullable;
  */
 public record BrokerAddress(
         String uri, boolean isLocal, @Nullable String vhost) {
-    private static final Pattern PARTS = Pattern.compile("(?i:amqps?)://([^/?#]*)(/[^?#]*)?(?:\\?[^#]*)?");
+    private static final Pattern URI_PATTERN = Pattern.compile("(?i:amqps?)://([^/?#]*)(/[^?#]*)?(?:\\?[^#]*)?");
     private static final String GUEST = "guest";
-    private static final int PORT = 5672;
-    private static final int TLS_PORT = 5671;
-    private static final int HEARTBEAT_SECONDS = 10;
-    private static final int CONNECT_MILLIS = 10_000;
-    private static final int SHORT_MAX = 65_535;
-    private static final String NUMBER = "[0-9]{1,9}";
-    private static final String MECHANISM = "(?i:" + String.join("|", ClientSettings.MECHANISMS) + ")";
+    private static final int DEFAULT_PORT = 5672;
+    private static final int DEFAULT_TLS_PORT = 5671;
+    private static final int DEFAULT_HEARTBEAT_SECONDS = 10;
+    private static final int DEFAULT_CONNECT_TIMEOUT_MILLIS = 10_000;
+    private static final int MAX_UNSIGNED_SHORT = 65_535;
+    private static final String NUMBER_REGEX = "[0-9]{1,9}";
+    private static final String MECHANISM_REGEX = "(?i:" + String.join("|", ClientSettings.MECHANISMS) + ")";
     /** Release 0.3.0 stored any value for these, so a wrong one must not stop a bridge. */
-    private static final Map<String, String> TOLERATED = Map.of(
-            "channel_max", NUMBER,
-            "frame_max", NUMBER,
-            "connection_timeout", NUMBER,
+    private static final Map<String, String> LENIENT_OPTIONS = Map.of(
+            "channel_max", NUMBER_REGEX,
+            "frame_max", NUMBER_REGEX,
+            "connection_timeout", NUMBER_REGEX,
             "depth", "[0-9]{1,3}",
-            "auth_mechanism", MECHANISM + "( " + MECHANISM + "){0,9}");
+            "auth_mechanism", MECHANISM_REGEX + "( " + MECHANISM_REGEX + "){0,9}");
 
     /** Does not have the text of the URI, because that may have a password. */
     public static final class InvalidAddressException extends Exception {
@@ -52,12 +52,12 @@ public record BrokerAddress(
 
     /** @throws InvalidAddressException if the text is no AMQP URI; its message begins with a verb */
     public static BrokerAddress parse(String uri) throws InvalidAddressException {
-        Matcher parts = PARTS.matcher(uri);
-        if (!parts.matches()) {
+        Matcher matcher = URI_PATTERN.matcher(uri);
+        if (!matcher.matches()) {
             throw new InvalidAddressException("is not an AMQP URI such as amqp://user:password@host:5672/vhost");
         }
-        String authority = parts.group(1);
-        String path = parts.group(2);
+        String authority = matcher.group(1);
+        String path = matcher.group(2);
         boolean isLocal = authority.isEmpty() || authority.endsWith("@");
         BrokerAddress address =
                 new BrokerAddress(uri, isLocal, path == null || (isLocal && path.length() == 1) ? null : vhost(path));
@@ -73,7 +73,7 @@ public record BrokerAddress(
         }
         String vhost;
         try {
-            vhost = HostUri.decoded(path.substring(1));
+            vhost = HostUri.percentDecode(path.substring(1));
         } catch (IllegalArgumentException e) {
             throw new InvalidAddressException("has invalid percent-encoding; write %25 for a literal %");
         }
@@ -86,23 +86,23 @@ public record BrokerAddress(
     /** How to connect to an address that is not local. As in RabbitMQ, unknown query parameters are ignored. */
     public ClientSettings settings() throws InvalidAddressException {
         try {
-            HostUri parts = HostUri.parse(uri);
-            Map<String, String> options = new HashMap<>(parts.options());
+            HostUri hostUri = HostUri.parse(uri);
+            Map<String, String> options = new HashMap<>(hostUri.options());
             List<String> mechanisms = mechanisms(options);
-            invalid(options).forEach(options::remove);
-            boolean isSecure = parts.scheme().equals("amqps");
+            invalidOptions(options).forEach(options::remove);
+            boolean isSecure = hostUri.scheme().equals("amqps");
             ClientTls tls = ClientTls.of(options, false);
             return new ClientSettings(
-                    parts.host(),
-                    parts.port() > 0 ? parts.port() : isSecure ? TLS_PORT : PORT,
+                    hostUri.host(),
+                    hostUri.port() > 0 ? hostUri.port() : isSecure ? DEFAULT_TLS_PORT : DEFAULT_PORT,
                     vhostName(),
-                    Objects.requireNonNullElse(parts.user(), GUEST),
-                    Objects.requireNonNullElse(parts.password(), GUEST),
+                    Objects.requireNonNullElse(hostUri.user(), GUEST),
+                    Objects.requireNonNullElse(hostUri.password(), GUEST),
                     mechanisms,
-                    Math.min(SHORT_MAX, number(options, "heartbeat", HEARTBEAT_SECONDS)),
-                    number(options, "channel_max", 0),
-                    number(options, "frame_max", 0),
-                    Math.max(1, number(options, "connection_timeout", CONNECT_MILLIS)),
+                    Math.min(MAX_UNSIGNED_SHORT, intOption(options, "heartbeat", DEFAULT_HEARTBEAT_SECONDS)),
+                    intOption(options, "channel_max", 0),
+                    intOption(options, "frame_max", 0),
+                    Math.max(1, intOption(options, "connection_timeout", DEFAULT_CONNECT_TIMEOUT_MILLIS)),
                     isSecure ? tls : null);
         } catch (URISyntaxException e) {
             throw new InvalidAddressException("is not valid: " + e.getReason());
@@ -112,11 +112,11 @@ public record BrokerAddress(
     }
 
     /** A sentence for the status of a link with these addresses, if one has TLS but accepts any certificate. */
-    public static Optional<String> unverified(Stream<BrokerAddress> addresses) {
+    public static Optional<String> unverifiedTlsWarning(Stream<BrokerAddress> addresses) {
         return addresses
                 .filter(BrokerAddress::isUnverified)
                 .findFirst()
-                .map(each -> "the TLS certificate of " + each.shown()
+                .map(address -> "the TLS certificate of " + address.redactedUri()
                         + " is not verified. Set verify=verify_peer in the URI, and cacertfile for a private CA");
     }
 
@@ -132,35 +132,36 @@ public record BrokerAddress(
     /** The query parameters whose values are invalid, and so ignored. */
     public List<String> ignoredOptions() {
         try {
-            return isLocal ? List.of() : invalid(HostUri.parse(uri).options());
+            return isLocal ? List.of() : invalidOptions(HostUri.parse(uri).options());
         } catch (URISyntaxException e) {
             throw new IllegalStateException("the address was not checked: " + e.getReason());
         }
     }
 
-    private static List<String> invalid(Map<String, String> options) {
+    private static List<String> invalidOptions(Map<String, String> options) {
         return options.entrySet().stream()
-                .filter(each -> !each.getValue().matches(TOLERATED.getOrDefault(each.getKey(), "(?s).*")))
+                .filter(entry -> !entry.getValue().matches(LENIENT_OPTIONS.getOrDefault(entry.getKey(), "(?s).*")))
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
     }
 
     private static List<String> mechanisms(Map<String, String> options) {
-        List<String> known = Stream.of(options.getOrDefault("auth_mechanism", "")
+        List<String> supported = Stream.of(options.getOrDefault("auth_mechanism", "")
                         .toUpperCase(Locale.ROOT)
                         .split(" ", -1))
                 .filter(ClientSettings.MECHANISMS::contains)
                 .toList();
-        return known.isEmpty() ? List.of("PLAIN", "AMQPLAIN") : known;
+        return supported.isEmpty() ? List.of("PLAIN", "AMQPLAIN") : supported;
     }
 
-    private static int number(Map<String, String> options, String name, int otherwise) throws InvalidAddressException {
+    private static int intOption(Map<String, String> options, String name, int defaultValue)
+            throws InvalidAddressException {
         String text = options.get(name);
-        if (text != null && !text.matches(NUMBER)) {
+        if (text != null && !text.matches(NUMBER_REGEX)) {
             throw new InvalidAddressException("has a " + name + " that is not a number");
         }
-        return text == null ? otherwise : Integer.parseInt(text);
+        return text == null ? defaultValue : Integer.parseInt(text);
     }
 
     /** The address of a vhost of this cluster. */
@@ -169,8 +170,8 @@ public record BrokerAddress(
     }
 
     /** The same address, with this vhost if it names none. */
-    public BrokerAddress orVhost(VhostName other) {
-        return vhost == null ? new BrokerAddress(uri, isLocal, other.value()) : this;
+    public BrokerAddress withDefaultVhost(VhostName defaultVhost) {
+        return vhost == null ? new BrokerAddress(uri, isLocal, defaultVhost.value()) : this;
     }
 
     /** The name of the vhost. */
@@ -184,15 +185,17 @@ public record BrokerAddress(
     }
 
     /** The URI without user, password and options, as lists and headers show it. */
-    public String shown() {
-        String plain = uri.replaceFirst("\\?.*", "");
-        int at = plain.lastIndexOf('@');
-        return at < 0 ? plain : plain.substring(0, plain.indexOf("://") + 3) + plain.substring(at + 1);
+    public String redactedUri() {
+        String withoutQuery = uri.replaceFirst("\\?.*", "");
+        int atSignIndex = withoutQuery.lastIndexOf('@');
+        return atSignIndex < 0
+                ? withoutQuery
+                : withoutQuery.substring(0, withoutQuery.indexOf("://") + 3) + withoutQuery.substring(atSignIndex + 1);
     }
 
     /** Without the password: the text of a record is what logs show. */
     @Override
     public String toString() {
-        return shown();
+        return redactedUri();
     }
 }

@@ -28,32 +28,32 @@ public record Declarations(List<Step> steps) {
     public record ExchangeStep(ExchangeSpec exchange) implements Step {}
 
     /** The steps of the other declarations, and then these. */
-    public Declarations after(Declarations first) {
+    public Declarations prepend(Declarations first) {
         return new Declarations(
                 Stream.concat(first.steps.stream(), steps.stream()).toList());
     }
 
     /** @return the name of the last queue; empty if there is none */
     public String declare(Topology topology) throws BridgeException {
-        String last = "";
+        String lastQueue = "";
         for (Step each : steps) {
             if (each instanceof QueueStep step) {
-                last = declare(topology, step.queue());
+                lastQueue = declare(topology, step.queue());
             } else if (each instanceof PredeclaredQueueStep step && !topology.hasQueue(step.queue())) {
                 throw new BridgeException("the predeclared queue '" + step.queue() + "' does not exist");
             } else if (each instanceof BindingStep step) {
-                bind(topology, step, last);
+                bind(topology, step, lastQueue);
             } else if (each instanceof ExchangeStep step
                     && !topology.hasExchange(step.exchange().name())) {
                 topology.declareExchange(step.exchange());
             }
         }
-        return last;
+        return lastQueue;
     }
 
     private static String declare(Topology topology, SourceSpec.Queue queue) throws BridgeException {
         if (queue.name().isEmpty()) {
-            return topology.declareOwnQueue(queue.arguments());
+            return topology.declareExclusiveQueue(queue.arguments());
         }
         topology.declareIfMissing(queue);
         return queue.name();

@@ -29,35 +29,36 @@ public record HostUri(
         int port,
         String rawPath,
         String rawQuery) {
-    private static final Pattern HOST = Pattern.compile("[a-zA-Z]++://(?:[^/?#@]*+@)?+([^/?#:]*+)");
+    private static final Pattern HOST_PATTERN = Pattern.compile("[a-zA-Z]++://(?:[^/?#@]*+@)?+([^/?#:]*+)");
 
-    private static final Pattern PARTS = Pattern.compile("([a-zA-Z]++://(?:[^/?#@]*+@)?+)([^/?#]*+)([^?]*+)(.*+)");
-    private static final Pattern UNSAFE = Pattern.compile("[\\^|{}\\[\\]\\\\\"<>`]");
+    private static final Pattern URI_PATTERN =
+            Pattern.compile("([a-zA-Z]++://(?:[^/?#@]*+@)?+)([^/?#]*+)([^?]*+)(.*+)");
+    private static final Pattern UNSAFE_CHARACTERS = Pattern.compile("[\\^|{}\\[\\]\\\\\"<>`]");
 
     /** @throws URISyntaxException when the text is no URI with a host; only its reason is free of the password */
-    public static HostUri parse(String given) throws URISyntaxException {
-        String text = escaped(given);
-        Matcher host = HOST.matcher(text);
-        boolean hasUnderscore = host.lookingAt() && host.group(1).contains("_");
+    public static HostUri parse(String rawUri) throws URISyntaxException {
+        String text = escape(rawUri);
+        Matcher hostMatcher = HOST_PATTERN.matcher(text);
+        boolean hasUnderscore = hostMatcher.lookingAt() && hostMatcher.group(1).contains("_");
         URI uri = new URI(
                 hasUnderscore
-                        ? text.substring(0, host.start(1))
-                                + host.group(1).replace('_', 'x')
-                                + text.substring(host.end(1))
+                        ? text.substring(0, hostMatcher.start(1))
+                                + hostMatcher.group(1).replace('_', 'x')
+                                + text.substring(hostMatcher.end(1))
                         : text);
         if (uri.getHost() == null || uri.getScheme() == null) {
             throw new URISyntaxException(text, "invalid host name");
         } else if (uri.getPort() == 0 || uri.getPort() > Values.PORT_MAX) {
             throw new URISyntaxException(text, "invalid port (expected 1 to " + Values.PORT_MAX + ")");
         }
-        String[] login = uri.getRawUserInfo() == null
+        String[] userInfo = uri.getRawUserInfo() == null
                 ? new String[0]
                 : uri.getRawUserInfo().split(":", 2);
         return new HostUri(
                 uri.getScheme().toLowerCase(Locale.ROOT),
-                login.length > 0 ? decoded(login[0]) : null,
-                login.length > 1 ? decoded(login[1]) : null,
-                hasUnderscore ? host.group(1) : uri.getHost(),
+                userInfo.length > 0 ? percentDecode(userInfo[0]) : null,
+                userInfo.length > 1 ? percentDecode(userInfo[1]) : null,
+                hasUnderscore ? hostMatcher.group(1) : uri.getHost(),
                 uri.getPort(),
                 Objects.requireNonNullElse(uri.getRawPath(), ""),
                 Objects.requireNonNullElse(uri.getRawQuery(), ""));
@@ -67,29 +68,29 @@ public record HostUri(
      * RabbitMQ takes characters literally that {@link URI} refuses. A space is allowed only in the path, because a password is
      * hidden in logs and listings only up to the first one.
      */
-    private static String escaped(String text) {
-        Matcher parts = PARTS.matcher(text);
-        return parts.matches()
-                ? withoutUnsafe(parts.group(1))
-                        + parts.group(2)
-                        + withoutUnsafe(parts.group(3).replace(" ", "%20") + parts.group(4))
+    private static String escape(String text) {
+        Matcher matcher = URI_PATTERN.matcher(text);
+        return matcher.matches()
+                ? encodeUnsafe(matcher.group(1))
+                        + matcher.group(2)
+                        + encodeUnsafe(matcher.group(3).replace(" ", "%20") + matcher.group(4))
                 : text;
     }
 
-    private static String withoutUnsafe(String part) {
-        return UNSAFE.matcher(part).replaceAll(found -> PercentEncoding.encode(found.group()));
+    private static String encodeUnsafe(String component) {
+        return UNSAFE_CHARACTERS.matcher(component).replaceAll(match -> PercentEncoding.encode(match.group()));
     }
 
     /** The query parameters. The first of a name counts, but all for auth_mechanism are joined with spaces. */
     public Map<String, String> options() {
         Map<String, String> options = new HashMap<>();
-        for (String each : rawQuery.split("&")) {
-            int equals = each.indexOf('=');
-            if (equals > 0) {
-                String name = decoded(each.substring(0, equals));
+        for (String parameter : rawQuery.split("&")) {
+            int separatorIndex = parameter.indexOf('=');
+            if (separatorIndex > 0) {
+                String name = percentDecode(parameter.substring(0, separatorIndex));
                 options.merge(
                         name,
-                        decoded(each.substring(equals + 1)),
+                        percentDecode(parameter.substring(separatorIndex + 1)),
                         (first, next) -> name.equals("auth_mechanism") ? first + " " + next : first);
             }
         }
@@ -97,7 +98,7 @@ public record HostUri(
     }
 
     /** @throws IllegalArgumentException for a % without two hexadecimal digits */
-    static String decoded(String text) {
+    static String percentDecode(String text) {
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 

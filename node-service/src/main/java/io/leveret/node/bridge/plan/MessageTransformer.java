@@ -13,5 +13,5 @@ public interface MessageTransformer {
      * @return null when the message is not to be forwarded: it leaves its source as if it had been
      */
     @Nullable
-    Message on(SourceMessage taken, long nowMillis);
+    Message transform(SourceMessage delivery, long nowMillis);
 }

@@ -32,14 +32,14 @@ public final class Plans {
             this(task, kind, vhost.value(), name, "");
         }
 
-        public BridgePlan.Kind feature() {
+        public BridgePlan.Kind bridgeKind() {
             return Stream.of(BridgePlan.Kind.values())
-                    .filter(each -> kind.startsWith(each.word()))
+                    .filter(each -> kind.startsWith(each.lowerCaseName()))
                     .findFirst()
                     .orElse(BridgePlan.Kind.SHOVEL);
         }
 
-        public String shown() {
+        public String displayName() {
             return "the " + kind + " '" + name + "'" + (vhost.isEmpty() ? "" : " in vhost '" + vhost + "'")
                     + (upstream.isEmpty() ? "" : " with upstream '" + upstream + "'");
         }
@@ -63,62 +63,63 @@ public final class Plans {
     private final Map<String, Failure> failures = new TreeMap<>();
 
     /** Tasks that wait for the promotion of a vhost. */
-    private final Set<String> resting = new HashSet<>();
+    private final Set<String> suspendedTasks = new HashSet<>();
 
     /** What these planners want. */
     public static Plans of(ClusterImage image, List<? extends Planner> planners) {
         Plans plans = new Plans();
-        for (Planner each : planners) {
+        for (Planner planner : planners) {
             // Nobody knows which tasks it would have had, and all begin with the empty text.
-            Subject all = new Subject("", "planner", "", each.getClass().getSimpleName(), "");
-            plans.attempt(all, () -> each.plan(image, plans));
+            Subject plannerSubject =
+                    new Subject("", "planner", "", planner.getClass().getSimpleName(), "");
+            plans.tryPlan(plannerSubject, () -> planner.plan(image, plans));
         }
         plans.byTask.forEach((task, plan) -> {
-            if (isResting(plan, image.definitions())) {
-                plans.resting.add(task);
+            if (isSuspended(plan, image.definitions())) {
+                plans.suspendedTasks.add(task);
             }
         });
-        plans.byTask.keySet().removeAll(plans.resting);
+        plans.byTask.keySet().removeAll(plans.suspendedTasks);
         return plans;
     }
 
     /** A bridge must not run in both clusters of a pair, nor publish during a switchover. */
-    private static boolean isResting(BridgePlan plan, DefinitionsImage image) {
+    private static boolean isSuspended(BridgePlan plan, DefinitionsImage image) {
         return image.role(plan.label().vhost()) != VhostReplicationState.Role.ACTIVE
-                || plan.to().addresses().stream()
-                        .anyMatch(each -> each.isLocal() && isYielding(each.vhostName(), image));
+                || plan.target().addresses().stream()
+                        .anyMatch(address -> address.isLocal() && isYielding(address.vhostName(), image));
     }
 
     private static boolean isYielding(String vhost, DefinitionsImage image) {
         return image.internal().replications().entrySet().stream()
-                .anyMatch(each -> each.getKey().value().equals(vhost)
-                        && each.getValue().role() == VhostReplicationState.Role.YIELDING);
+                .anyMatch(entry -> entry.getKey().value().equals(vhost)
+                        && entry.getValue().role() == VhostReplicationState.Role.YIELDING);
     }
 
     /** Plans for a subject. If that throws, the subject has failed, and planning goes on with the others. */
-    public void attempt(Subject subject, PlanningStep planning) {
-        Throwable fault = FaultIsolation.faultOf(() -> {
+    public void tryPlan(Subject subject, PlanningStep step) {
+        Throwable error = FaultIsolation.runCatching(() -> {
             try {
-                planning.run();
+                step.run();
             } catch (BridgeException e) {
-                fail(subject, String.valueOf(e.getMessage()));
+                recordFailure(subject, String.valueOf(e.getMessage()));
             }
         });
-        if (fault != null) {
-            failures.put(subject.task(), new Failure(subject, FaultIsolation.reason(fault), fault));
+        if (error != null) {
+            failures.put(subject.task(), new Failure(subject, FaultIsolation.describe(error), error));
         }
     }
 
-    /** Called inside {@link #attempt}. */
+    /** Called inside {@link #tryPlan}. */
     public void add(String task, BridgePlan plan) {
         // A plan derives these on demand. If it cannot, that should show here.
-        plan.from();
-        plan.to();
-        plan.companion();
+        plan.source();
+        plan.target();
+        plan.colocatedQueue();
         byTask.put(task, plan);
     }
 
-    public void fail(Subject subject, String reason) {
+    public void recordFailure(Subject subject, String reason) {
         failures.put(subject.task(), new Failure(subject, reason, null));
     }
 
@@ -131,7 +132,7 @@ public final class Plans {
     }
 
     /** Whether a task without a plan may still be wanted. What it has at its source must stay then. */
-    public boolean isUnknown(String task) {
-        return resting.contains(task) || failures.keySet().stream().anyMatch(task::startsWith);
+    public boolean mayStillBeNeeded(String task) {
+        return suspendedTasks.contains(task) || failures.keySet().stream().anyMatch(task::startsWith);
     }
 }

@@ -8,19 +8,19 @@ import java.util.Map;
  *
  * @param addresses one of them is used, chosen at random
  * @param prefetch how many messages may be on their way, at least 1
- * @param messagesMax after so many messages the bridge is done; {@link #FOREVER} or {@link #QUEUE_LENGTH}
+ * @param messageLimit after so many messages the bridge is done; {@link #UNLIMITED} or {@link #QUEUE_LENGTH}
  * @param isOnDemand messages are taken only while consumers of the target queue have nothing to do
  */
 public record SourceSettings(
         List<BrokerAddress> addresses,
-        SourceSpec place,
+        SourceSpec spec,
         Map<String, Object> consumerArguments,
         int prefetch,
-        long messagesMax,
+        long messageLimit,
         boolean isOnDemand) {
-    /** No limit for {@link #messagesMax}. */
-    public static final long FOREVER = -1;
+    /** No limit for {@link #messageLimit}. */
+    public static final long UNLIMITED = -1;
 
-    /** {@link #messagesMax} is the length of the queue at the start. */
+    /** {@link #messageLimit} is the length of the queue at the start. */
     public static final long QUEUE_LENGTH = -2;
 }

@@ -10,7 +10,7 @@ public sealed interface SourceSpec {
     /** A queue. If it is missing, it is declared with these properties. */
     record Queue(String name, boolean isDurable, boolean isAutoDelete, Map<String, Object> arguments)
             implements SourceSpec {
-        public boolean isOfCopies() {
+        public boolean isStandby() {
             return QueueKind.of(name) == QueueKind.STANDBY;
         }
     }
@@ -30,15 +30,15 @@ public sealed interface SourceSpec {
      * the exchange here is bound. Queue and bindings stay while the bridge is interrupted.
      *
      * @param exchange the exchange at the source
-     * @param here the exchange of this cluster
+     * @param localExchange the exchange of this cluster
      * @param queue the name of the queue, unique for this cluster and exchange
-     * @param isDeletedAtEnd whether the queue is deleted when the bridge is no longer wanted
+     * @param isDeletedWithBridge whether the queue is deleted when the bridge is no longer wanted
      */
     record FederatedExchange(
             String exchange,
-            ExchangeName here,
+            ExchangeName localExchange,
             String queue,
             Map<String, Object> queueArguments,
-            boolean isDeletedAtEnd)
+            boolean isDeletedWithBridge)
             implements SourceSpec {}
 }

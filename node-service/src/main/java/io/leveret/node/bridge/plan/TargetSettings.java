@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param addresses one of them is used, chosen at random
  * @param queueArguments for a queue that does not exist yet
- * @param isKeepingOrigin messages are put into the queue as they are, with the exchange and the routing key that they
+ * @param keepsOrigin messages are put into the queue as they are, with the exchange and the routing key that they
  *     had. They are not routed. Only for a queue of this cluster
  */
 public record TargetSettings(
@@ -17,4 +17,4 @@ public record TargetSettings(
         @Nullable String queue,
         @Nullable String exchange,
         Map<String, Object> queueArguments,
-        boolean isKeepingOrigin) {}
+        boolean keepsOrigin) {}

@@ -10,7 +10,7 @@ public interface Topology {
     boolean hasQueue(String queue) throws BridgeException;
 
     /** Declares an exclusive queue with a new name. @return the name */
-    String declareOwnQueue(Map<String, Object> arguments) throws BridgeException;
+    String declareExclusiveQueue(Map<String, Object> arguments) throws BridgeException;
 
     boolean hasExchange(String exchange) throws BridgeException;
 

@@ -21,41 +21,43 @@ final class DeclarationReader {
     }
 
     /**
-     * @param given null when the shovel has none at this end
-     * @param faults receives what is wrong
+     * @param declarations null when the shovel has none at this end
+     * @param errors receives what is wrong
      */
-    static Declarations read(@Nullable Object given, boolean isSource, List<String> faults) {
+    static Declarations read(@Nullable Object declarations, boolean isSource, List<String> errors) {
         String key = isSource ? "src-declarations" : "dest-declarations";
         List<Declarations.Step> steps = new ArrayList<>();
-        if (given instanceof List<?> list) {
+        if (declarations instanceof List<?> list) {
             for (int i = 0; i < list.size(); i++) {
                 try {
                     steps.add(new DeclarationReader(list.get(i) instanceof Map<?, ?> map ? map : Map.of())
-                            .step(isSource));
+                            .readStep(isSource));
                 } catch (IllegalArgumentException e) {
-                    faults.add(key + "[" + i + "]: " + e.getMessage());
+                    errors.add(key + "[" + i + "]: " + e.getMessage());
                 }
             }
-        } else if (given != null) {
-            faults.add(key + " must be a list");
+        } else if (declarations != null) {
+            errors.add(key + " must be a list");
         }
         return new Declarations(List.copyOf(steps));
     }
 
-    private Declarations.Step step(boolean isSource) {
-        Declarations.Step step = switch (text("method", "")) {
-            case "queue.declare" -> queue(isSource);
+    private Declarations.Step readStep(boolean isSource) {
+        Declarations.Step step = switch (readString("method", "")) {
+            case "queue.declare" -> readQueue(isSource);
             case "exchange.declare" ->
                 new Declarations.ExchangeStep(new ExchangeSpec(
-                        text("exchange", ""),
-                        text("type", "direct"),
-                        flag("durable"),
-                        flag("auto_delete"),
-                        flag("internal"),
-                        arguments()));
-            case "queue.bind" -> new Declarations.BindingStep(text("exchange", ""), text("queue", ""), true, binding());
+                        readString("exchange", ""),
+                        readString("type", "direct"),
+                        readFlag("durable"),
+                        readFlag("auto_delete"),
+                        readFlag("internal"),
+                        readArguments()));
+            case "queue.bind" ->
+                new Declarations.BindingStep(readString("exchange", ""), readString("queue", ""), true, readBinding());
             case "exchange.bind" ->
-                new Declarations.BindingStep(text("source", ""), text("destination", ""), false, binding());
+                new Declarations.BindingStep(
+                        readString("source", ""), readString("destination", ""), false, readBinding());
             default ->
                 throw new IllegalArgumentException(
                         "the method must be queue.declare, exchange.declare, queue.bind or exchange.bind");
@@ -67,8 +69,8 @@ final class DeclarationReader {
         return step;
     }
 
-    private Declarations.Step queue(boolean isSource) {
-        String name = text("queue", "");
+    private Declarations.Step readQueue(boolean isSource) {
+        String name = readString("queue", "");
         if (name.isEmpty()) {
             if (!isSource) {
                 throw new IllegalArgumentException("a queue at the destination needs a name");
@@ -76,37 +78,37 @@ final class DeclarationReader {
             fields.remove("exclusive"); // it is in any case
         }
         return new Declarations.QueueStep(
-                new SourceSpec.Queue(name, flag("durable"), flag("auto_delete"), arguments()));
+                new SourceSpec.Queue(name, readFlag("durable"), readFlag("auto_delete"), readArguments()));
     }
 
-    private UpstreamBinding binding() {
-        return new UpstreamBinding(text("routing_key", ""), arguments());
+    private UpstreamBinding readBinding() {
+        return new UpstreamBinding(readString("routing_key", ""), readArguments());
     }
 
-    private String text(String name, String otherwise) {
-        if (take(name, otherwise) instanceof String text && ShortString.fits(text)) {
+    private String readString(String name, String defaultValue) {
+        if (removeField(name, defaultValue) instanceof String text && ShortString.fits(text)) {
             return text;
         }
         throw new IllegalArgumentException(name + " must be a string of up to " + ShortString.BYTES_MAX + " bytes");
     }
 
-    private boolean flag(String name) {
-        if (take(name, false) instanceof Boolean flag) {
+    private boolean readFlag(String name) {
+        if (removeField(name, false) instanceof Boolean flag) {
             return flag;
         }
         throw new IllegalArgumentException(name + " must be true or false");
     }
 
     @SuppressWarnings("unchecked") // the keys of JSON objects are strings
-    private Map<String, Object> arguments() {
-        if (take("arguments", Map.of()) instanceof Map<?, ?> map) {
+    private Map<String, Object> readArguments() {
+        if (removeField("arguments", Map.of()) instanceof Map<?, ?> map) {
             return (Map<String, Object>) map;
         }
         throw new IllegalArgumentException("arguments must be an object");
     }
 
-    private Object take(String name, Object otherwise) {
+    private Object removeField(String name, Object defaultValue) {
         Object value = fields.remove(name);
-        return value == null ? otherwise : value;
+        return value == null ? defaultValue : value;
     }
 }

@@ -22,39 +22,39 @@ import org.jspecify.annotations.Nullable;
  *
  * @param creator whose permissions count at the ends in this cluster; null for the operator, who may do everything
  * @param isPaused an operator has paused it
- * @param definitions where the definitions of the source's cluster are to be had; null: they do not follow
+ * @param definitionsApi where the definitions of the source's cluster are to be had; null: they do not follow
  * @param file the file of this node that defines a static shovel; null for a dynamic one, which is a parameter
  */
 public record ShovelDefinition(
         VhostName vhost,
         String name,
         @Nullable Creator creator,
-        SourceSettings from,
-        TargetSettings to,
-        ShovelPublishOptions changes,
+        SourceSettings source,
+        TargetSettings target,
+        ShovelPublishOptions publishOptions,
         AckMode ackMode,
         int reconnectSeconds,
         boolean isPaused,
-        @Nullable ApiAddress definitions,
+        @Nullable ApiAddress definitionsApi,
         @Nullable String file,
-        Declarations atSource,
-        Declarations atTarget)
+        Declarations sourceDeclarations,
+        Declarations targetDeclarations)
         implements BridgePlan {
-    ShovelDefinition definedIn(String newFile, Declarations source, Declarations target) {
+    ShovelDefinition asStatic(String newFile, Declarations extraAtSource, Declarations extraAtTarget) {
         return new ShovelDefinition(
                 vhost,
                 name,
                 creator,
-                from,
-                to,
-                changes,
+                source,
+                target,
+                publishOptions,
                 ackMode,
                 reconnectSeconds,
                 isPaused,
-                definitions,
+                definitionsApi,
                 newFile,
-                atSource.after(source),
-                atTarget.after(target));
+                sourceDeclarations.prepend(extraAtSource),
+                targetDeclarations.prepend(extraAtTarget));
     }
 
     /** The word of the API: {@code static} or {@code dynamic}. */
@@ -63,19 +63,19 @@ public record ShovelDefinition(
     }
 
     @Override
-    public boolean isOfThisNode() {
+    public boolean isNodeLocal() {
         return file != null;
     }
 
     /** The queue at the source; null when there is an exchange. */
     @Nullable
     String sourceQueue() {
-        return from.place() instanceof SourceSpec.Queue queue ? queue.name() : null;
+        return source.spec() instanceof SourceSpec.Queue queue ? queue.name() : null;
     }
 
     /** The exchange at the source; null when there is a queue. */
     SourceSpec.@Nullable Exchange sourceExchange() {
-        return from.place() instanceof SourceSpec.Exchange exchange ? exchange : null;
+        return source.spec() instanceof SourceSpec.Exchange exchange ? exchange : null;
     }
 
     @Override
@@ -84,7 +84,7 @@ public record ShovelDefinition(
     }
 
     @Override
-    public String shown() {
+    public String displayName() {
         return "shovel '" + name + "' in vhost '" + vhost + "'";
     }
 
@@ -94,52 +94,53 @@ public record ShovelDefinition(
     }
 
     @Override
-    public @Nullable Creator reader() {
+    public @Nullable Creator sourceUser() {
         return creator;
     }
 
     @Override
-    public @Nullable Creator writer() {
+    public @Nullable Creator targetUser() {
         return creator;
     }
 
     /** A link to an active cluster imports users and permissions from there. */
     @Override
-    public void checkAuthor(BridgePermissions rights) {
-        if (definitions != null) {
-            rights.of(creator).administer("src-definitions-uri");
+    public void checkCreatorPermissions(BridgePermissions permissions) {
+        if (definitionsApi != null) {
+            permissions.checkerFor(creator).checkAdministrator("src-definitions-uri");
         }
-        if (changes.properties().get("user_id") instanceof String userId
-                && to.addresses().stream().anyMatch(BrokerAddress::isLocal)) {
-            rights.of(creator).publishAs(userId);
+        if (publishOptions.properties().get("user_id") instanceof String userId
+                && target.addresses().stream().anyMatch(BrokerAddress::isLocal)) {
+            permissions.checkerFor(creator).checkUserId(userId);
         }
     }
 
     @Override
-    public MessageTransformer stamp(BridgeEndpoints route) {
-        return new ShovelTransformer(to, changes, changes.isNamingShovel() ? entry(route) : null);
+    public MessageTransformer transformer(BridgeEndpoints endpoints) {
+        return new ShovelTransformer(
+                target, publishOptions, publishOptions.addsForwardHeaders() ? forwardHeaderEntry(endpoints) : null);
     }
 
     /** What the header {@code x-shovelled} tells of this shovel. */
-    private Map<String, Object> entry(BridgeEndpoints route) {
+    private Map<String, Object> forwardHeaderEntry(BridgeEndpoints endpoints) {
         Map<String, Object> entry = new LinkedHashMap<>();
-        entry.put("shovelled-by", route.clusterName());
+        entry.put("shovelled-by", endpoints.clusterName());
         entry.put("shovel-type", type());
         entry.put("shovel-name", name);
         entry.put("shovel-vhost", vhost.value());
-        entry.put("src-uri", route.from().shown());
-        entry.put("dest-uri", route.to().shown());
-        putIfKnown(entry, "src-queue", sourceQueue());
+        entry.put("src-uri", endpoints.source().redactedUri());
+        entry.put("dest-uri", endpoints.target().redactedUri());
+        putIfNotNull(entry, "src-queue", sourceQueue());
         SourceSpec.Exchange exchange = sourceExchange();
-        putIfKnown(entry, "src-exchange", exchange == null ? null : exchange.name());
-        putIfKnown(entry, "src-exchange-key", exchange == null ? null : exchange.bindingKey());
-        putIfKnown(entry, "dest-queue", to.queue());
-        putIfKnown(entry, "dest-exchange", to.exchange());
-        putIfKnown(entry, "dest-exchange-key", changes.routingKey());
+        putIfNotNull(entry, "src-exchange", exchange == null ? null : exchange.name());
+        putIfNotNull(entry, "src-exchange-key", exchange == null ? null : exchange.bindingKey());
+        putIfNotNull(entry, "dest-queue", target.queue());
+        putIfNotNull(entry, "dest-exchange", target.exchange());
+        putIfNotNull(entry, "dest-exchange-key", publishOptions.routingKey());
         return entry;
     }
 
-    private static void putIfKnown(Map<String, Object> entry, String key, @Nullable String value) {
+    private static void putIfNotNull(Map<String, Object> entry, String key, @Nullable String value) {
         if (value != null) {
             entry.put(key, value);
         }

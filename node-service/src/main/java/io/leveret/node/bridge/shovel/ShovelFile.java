@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Reads the file of static shovels: a JSON object with a definition for each name. A definition has the keys of the
- * parameter {@code shovel}, and may name the vhost in which the shovel is listed, and what to declare at its ends.
+ * parameter {@code parseShovel}, and may name the vhost in which the shovel is listed, and what to declare at its ends.
  */
 public final class ShovelFile {
     private static final String VHOST = "vhost";
@@ -52,13 +52,13 @@ public final class ShovelFile {
     /** The shovels of a text. @param file where the text is from, for people */
     public static List<ShovelDefinition> read(String file, String json) throws InvalidFileException {
         List<ShovelDefinition> shovels = new ArrayList<>();
-        for (Map.Entry<?, ?> each : object(file, json).entrySet()) {
-            shovels.add(shovel(file, String.valueOf(each.getKey()), each.getValue()));
+        for (Map.Entry<?, ?> entry : parseObject(file, json).entrySet()) {
+            shovels.add(parseShovel(file, String.valueOf(entry.getKey()), entry.getValue()));
         }
         return List.copyOf(shovels);
     }
 
-    private static Map<?, ?> object(String file, String json) throws InvalidFileException {
+    private static Map<?, ?> parseObject(String file, String json) throws InvalidFileException {
         try {
             if (MAPPER.readValue(json, Object.class) instanceof Map<?, ?> object) {
                 return object;
@@ -71,32 +71,34 @@ public final class ShovelFile {
         throw new InvalidFileException(file, "the file must contain a JSON object with one definition per shovel");
     }
 
-    private static ShovelDefinition shovel(String file, String name, Object definition) throws InvalidFileException {
-        List<String> faults = new ArrayList<>();
+    private static ShovelDefinition parseShovel(String file, String name, Object definition)
+            throws InvalidFileException {
+        List<String> errors = new ArrayList<>();
         Object value = definition;
-        Declarations atSource = Declarations.NONE;
-        Declarations atTarget = Declarations.NONE;
+        Declarations sourceDeclarations = Declarations.NONE;
+        Declarations targetDeclarations = Declarations.NONE;
         VhostName vhost = new VhostName("/");
-        if (definition instanceof Map<?, ?> given) {
-            Map<Object, Object> keys = new LinkedHashMap<>(given);
-            Object named = keys.remove(VHOST);
-            if (named instanceof String text) {
+        if (definition instanceof Map<?, ?> fields) {
+            Map<Object, Object> parameterFields = new LinkedHashMap<>(fields);
+            Object vhostValue = parameterFields.remove(VHOST);
+            if (vhostValue instanceof String text) {
                 vhost = new VhostName(text);
-            } else if (given.containsKey(VHOST)) {
-                faults.add("vhost must be a string, actually was " + named);
+            } else if (fields.containsKey(VHOST)) {
+                errors.add("vhost must be a string, actually was " + vhostValue);
             }
-            if (!"never".equals(keys.getOrDefault(DELETE_AFTER, "never"))) {
-                faults.add(DELETE_AFTER + " must be never, because only this file can delete the shovel");
+            if (!"never".equals(parameterFields.getOrDefault(DELETE_AFTER, "never"))) {
+                errors.add(DELETE_AFTER + " must be never, because only this file can delete the shovel");
             }
-            atSource = DeclarationReader.read(keys.remove("src-declarations"), true, faults);
-            atTarget = DeclarationReader.read(keys.remove("dest-declarations"), false, faults);
-            value = keys;
+            sourceDeclarations = DeclarationReader.read(parameterFields.remove("src-declarations"), true, errors);
+            targetDeclarations = DeclarationReader.read(parameterFields.remove("dest-declarations"), false, errors);
+            value = parameterFields;
         }
         ParameterDefinition parameter = new ParameterDefinition(vhost, ShovelReader.COMPONENT, name, value, null);
-        faults.addAll(ShovelReader.faults(parameter));
-        if (!faults.isEmpty()) {
-            throw new InvalidFileException(file, "shovel '" + name + "': " + String.join("; ", faults));
+        errors.addAll(ShovelReader.validate(parameter));
+        if (!errors.isEmpty()) {
+            throw new InvalidFileException(file, "shovel '" + name + "': " + String.join("; ", errors));
         }
-        return Objects.requireNonNull(ShovelReader.read(parameter)).definedIn(file, atSource, atTarget);
+        return Objects.requireNonNull(ShovelReader.read(parameter))
+                .asStatic(file, sourceDeclarations, targetDeclarations);
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The shovels that parameters of the component {@code shovel} ask for. */
 public final class ShovelPlanner implements Planner {
     private static final String TASK_PREFIX = "shovel ";
-    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final MetadataStore store;
     private final SerialExecutor timers;
@@ -28,53 +28,53 @@ public final class ShovelPlanner implements Planner {
     }
 
     /** The task of a shovel in the metadata. */
-    public static String task(VhostName vhost, String name) {
+    public static String taskName(VhostName vhost, String name) {
         return TASK_PREFIX + vhost + '\0' + name;
     }
 
     @Override
-    public void plan(ClusterImage image, Plans into) {
+    public void plan(ClusterImage image, Plans plans) {
         for (VhostName vhost : image.definitions().vhosts().keySet()) {
-            for (ParameterDefinition each : image.definitions().parameters(vhost)) {
-                if (each.component().equals(ShovelReader.COMPONENT)) {
-                    plan(each, into);
+            for (ParameterDefinition parameter : image.definitions().parameters(vhost)) {
+                if (parameter.component().equals(ShovelReader.COMPONENT)) {
+                    plan(parameter, plans);
                 }
             }
         }
     }
 
-    private static void plan(ParameterDefinition parameter, Plans into) {
-        String task = task(parameter.vhost(), parameter.name());
-        into.attempt(new Plans.Subject(task, "shovel", parameter.vhost(), parameter.name()), () -> {
+    private static void plan(ParameterDefinition parameter, Plans plans) {
+        String task = taskName(parameter.vhost(), parameter.name());
+        plans.tryPlan(new Plans.Subject(task, "shovel", parameter.vhost(), parameter.name()), () -> {
             ShovelDefinition shovel = ShovelReader.read(parameter);
             if (shovel == null) {
-                throw new BridgeException("invalid definition: " + String.join("; ", ShovelReader.faults(parameter)));
+                throw new BridgeException("invalid definition: " + String.join("; ", ShovelReader.validate(parameter)));
             } else if (!shovel.isPaused()) {
-                into.add(task, shovel);
+                plans.add(task, shovel);
             }
         });
     }
 
     /** Why the shovel of a stored parameter cannot be planned; null when it can. */
-    public static @Nullable String failure(ParameterDefinition parameter) {
+    public static @Nullable String planningFailure(ParameterDefinition parameter) {
         Plans plans = new Plans();
         plan(parameter, plans);
         return plans.failures().stream().map(Plans.Failure::reason).findFirst().orElse(null);
     }
 
     @Override
-    public boolean isConcerned(ClusterDelta delta) {
+    public boolean isAffectedBy(ClusterDelta delta) {
         return false;
     }
 
     /** Deletes a shovel that was to move a limited number of messages. */
     @Override
-    public void done(BridgePlan plan) {
+    public void onCompleted(BridgePlan plan) {
         if (plan instanceof ShovelDefinition shovel) {
             store.submit(new DefinitionChange.DeleteParameter(shovel.vhost(), ShovelReader.COMPONENT, shovel.name()))
                     .whenComplete((outcome, failure) -> {
                         if (failure != null) {
-                            timers.schedule(() -> done(plan), AGAIN_NANOS);
+                            timers.schedule(() -> onCompleted(plan), RETRY_DELAY_NANOS);
                         }
                     });
         }

@@ -8,8 +8,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param routingKey null: that of the message
  * @param properties replace properties of the message, by their names in the API, such as {@code delivery_mode}
- * @param isNamingShovel whether the header {@code x-shovelled} tells of the shovel
- * @param isAddingTime whether a header has the time
+ * @param addsForwardHeaders whether the header {@code x-shovelled} tells of the shovel
+ * @param addsTimestampHeader whether a header has the time
  */
 record ShovelPublishOptions(
-        @Nullable String routingKey, Map<String, Object> properties, boolean isNamingShovel, boolean isAddingTime) {}
+        @Nullable String routingKey,
+        Map<String, Object> properties,
+        boolean addsForwardHeaders,
+        boolean addsTimestampHeader) {}

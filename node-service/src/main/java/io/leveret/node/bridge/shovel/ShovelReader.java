@@ -29,21 +29,21 @@ public final class ShovelReader {
     /** The key of a shovel that an operator has paused. RabbitMQ has no such key. */
     public static final String PAUSED = "paused";
 
-    private static final int PREFETCH = 1000;
-    private static final int PREFETCH_MAX = 65_535;
-    private static final int RECONNECT_SECONDS = 5;
+    private static final int DEFAULT_PREFETCH = 1000;
+    private static final int MAX_PREFETCH = 65_535;
+    private static final int DEFAULT_RECONNECT_SECONDS = 5;
     private static final String AMQP_091 = "amqp091";
-    private static final String DEFINITIONS = "src-definitions-uri";
+    private static final String DEFINITIONS_URI_KEY = "src-definitions-uri";
 
     /** Older names of some keys. */
-    private static final Map<String, String> FORMER = Map.of(
+    private static final Map<String, String> LEGACY_KEYS = Map.of(
             "prefetch-count", "src-prefetch-count",
             "delete-after", "src-delete-after",
             "publish-properties", "dest-publish-properties",
             "add-forward-headers", "dest-add-forward-headers",
             "add-timestamp-header", "dest-add-timestamp-header");
 
-    private static final Set<String> KNOWN = Set.of(
+    private static final Set<String> KNOWN_KEYS = Set.of(
             "src-protocol",
             "src-uri",
             "src-queue",
@@ -54,7 +54,7 @@ public final class ShovelReader {
             "src-prefetch-count",
             "src-delete-after",
             "src-predeclared",
-            DEFINITIONS,
+            DEFINITIONS_URI_KEY,
             "dest-protocol",
             "dest-uri",
             "dest-queue",
@@ -71,233 +71,237 @@ public final class ShovelReader {
 
     private final ParameterDefinition parameter;
     private final Map<String, Object> values = new HashMap<>();
-    private final List<String> faults = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
 
     private ShovelReader(ParameterDefinition parameter) {
         this.parameter = parameter;
     }
 
     /** What is wrong with the value, one sentence each; empty when the shovel can run. */
-    public static List<String> faults(ParameterDefinition parameter) {
+    public static List<String> validate(ParameterDefinition parameter) {
         ShovelReader reader = new ShovelReader(parameter);
         reader.read();
-        return List.copyOf(reader.faults);
+        return List.copyOf(reader.errors);
     }
 
     /** @return null when the value is not valid: it came from metadata of another version */
     public static @Nullable ShovelDefinition read(ParameterDefinition parameter) {
         ShovelReader reader = new ShovelReader(parameter);
         ShovelDefinition shovel = reader.read();
-        return reader.faults.isEmpty() ? shovel : null;
+        return reader.errors.isEmpty() ? shovel : null;
     }
 
     private ShovelDefinition read() {
-        if (parameter.value() instanceof Map<?, ?> given) {
-            new TreeMap<>(given).forEach((key, value) -> {
-                String name = FORMER.getOrDefault(String.valueOf(key), String.valueOf(key));
-                if (KNOWN.contains(name)) {
+        if (parameter.value() instanceof Map<?, ?> rawValue) {
+            new TreeMap<>(rawValue).forEach((key, value) -> {
+                String name = LEGACY_KEYS.getOrDefault(String.valueOf(key), String.valueOf(key));
+                if (KNOWN_KEYS.contains(name)) {
                     values.putIfAbsent(name, value);
                 } else {
-                    faults.add("Key \"" + key + "\" is not known in " + parameter.name());
+                    errors.add("Key \"" + key + "\" is not known in " + parameter.name());
                 }
             });
         } else {
-            faults.add("the value of a shovel must be an object");
+            errors.add("the value of a shovel must be an object");
         }
-        oneOf("src-exchange", "src-queue");
+        checkMutuallyExclusive("src-exchange", "src-queue");
         if (!values.containsKey("src-exchange") && !values.containsKey("src-queue")) {
-            faults.add("Must specify 'src-exchange' or 'src-queue'");
+            errors.add("Must specify 'src-exchange' or 'src-queue'");
         }
-        oneOf("dest-exchange", "dest-queue");
-        protocol("src-protocol");
-        protocol("dest-protocol");
-        AckMode mode = ackMode();
-        TargetSettings to = new TargetSettings(
-                addresses("dest-uri"), name("dest-queue"), name("dest-exchange"), object("dest-queue-args"), false);
-        ShovelPublishOptions changes = new ShovelPublishOptions(
-                name("dest-exchange-key"),
-                properties(),
-                flag("dest-add-forward-headers"),
-                flag("dest-add-timestamp-header"));
+        checkMutuallyExclusive("dest-exchange", "dest-queue");
+        checkProtocol("src-protocol");
+        checkProtocol("dest-protocol");
+        AckMode mode = readAckMode();
+        TargetSettings target = new TargetSettings(
+                readAddresses("dest-uri"),
+                readName("dest-queue"),
+                readName("dest-exchange"),
+                readObject("dest-queue-args"),
+                false);
+        ShovelPublishOptions publishOptions = new ShovelPublishOptions(
+                readName("dest-exchange-key"),
+                readProperties(),
+                readFlag("dest-add-forward-headers"),
+                readFlag("dest-add-timestamp-header"));
         return new ShovelDefinition(
                 parameter.vhost(),
                 parameter.name(),
                 parameter.creator(),
-                from(mode),
-                to,
-                changes,
+                readSource(mode),
+                target,
+                publishOptions,
                 mode,
-                (int) number("reconnect-delay", RECONNECT_SECONDS, 0, Integer.MAX_VALUE),
-                flag(PAUSED),
-                definitions(),
+                (int) readNumber("reconnect-delay", DEFAULT_RECONNECT_SECONDS, 0, Integer.MAX_VALUE),
+                readFlag(PAUSED),
+                readDefinitionsApi(),
                 null,
-                expected("src-predeclared", "src-queue"),
-                expected("dest-predeclared", "dest-queue"));
+                readPredeclared("src-predeclared", "src-queue"),
+                readPredeclared("dest-predeclared", "dest-queue"));
     }
 
-    private Declarations expected(String flag, String queueKey) {
-        return flag(flag) && values.get(queueKey) instanceof String queue && !queue.isEmpty()
+    private Declarations readPredeclared(String flagKey, String queueKey) {
+        return readFlag(flagKey) && values.get(queueKey) instanceof String queue && !queue.isEmpty()
                 ? new Declarations(List.of(new Declarations.PredeclaredQueueStep(queue)))
                 : Declarations.NONE;
     }
 
-    private @Nullable ApiAddress definitions() {
-        String given = text(DEFINITIONS);
-        if (given != null && !QueueKind.STANDBY_NAME.equals(values.get("src-queue"))) {
-            faults.add(DEFINITIONS + " needs the src-queue " + QueueKind.STANDBY_NAME);
+    private @Nullable ApiAddress readDefinitionsApi() {
+        String rawValue = readString(DEFINITIONS_URI_KEY);
+        if (rawValue != null && !QueueKind.STANDBY_NAME.equals(values.get("src-queue"))) {
+            errors.add(DEFINITIONS_URI_KEY + " needs the src-queue " + QueueKind.STANDBY_NAME);
         }
         try {
-            return given == null ? null : new ApiAddress(given);
+            return rawValue == null ? null : new ApiAddress(rawValue);
         } catch (IllegalArgumentException e) {
-            faults.add(DEFINITIONS + " " + e.getMessage());
+            errors.add(DEFINITIONS_URI_KEY + " " + e.getMessage());
             return null;
         }
     }
 
-    private void oneOf(String first, String second) {
+    private void checkMutuallyExclusive(String first, String second) {
         if (values.containsKey(first) && values.containsKey(second)) {
-            faults.add("Cannot specify '" + first + "' and '" + second + "'");
+            errors.add("Cannot specify '" + first + "' and '" + second + "'");
         }
     }
 
-    private void protocol(String key) {
+    private void checkProtocol(String key) {
         if (!AMQP_091.equals(values.getOrDefault(key, AMQP_091))) {
-            faults.add(key + " must be " + AMQP_091 + ": this broker has no shovels for other protocols");
+            errors.add(key + " must be " + AMQP_091 + ": this broker has no shovels for other protocols");
         }
     }
 
-    private SourceSettings from(AckMode mode) {
-        long prefetch = number("src-prefetch-count", PREFETCH, 0, PREFETCH_MAX);
-        String queue = name("src-queue");
-        Map<String, Object> arguments = object("src-queue-args");
-        SourceSpec place = queue != null
+    private SourceSettings readSource(AckMode mode) {
+        long prefetch = readNumber("src-prefetch-count", DEFAULT_PREFETCH, 0, MAX_PREFETCH);
+        String queue = readName("src-queue");
+        Map<String, Object> arguments = readObject("src-queue-args");
+        SourceSpec spec = queue != null
                 ? new SourceSpec.Queue(queue, true, false, arguments)
                 : new SourceSpec.Exchange(
-                        Objects.requireNonNullElse(name("src-exchange"), ""),
-                        Objects.requireNonNullElse(name("src-exchange-key"), ""),
+                        Objects.requireNonNullElse(readName("src-exchange"), ""),
+                        Objects.requireNonNullElse(readName("src-exchange-key"), ""),
                         arguments);
         return new SourceSettings(
-                addresses("src-uri"),
-                place,
-                object("src-consumer-args"),
-                prefetch == 0 ? PREFETCH : (int) prefetch,
-                messagesMax(mode),
+                readAddresses("src-uri"),
+                spec,
+                readObject("src-consumer-args"),
+                prefetch == 0 ? DEFAULT_PREFETCH : (int) prefetch,
+                readMessageLimit(mode),
                 false);
     }
 
-    private Map<String, Object> properties() {
-        Map<String, Object> properties = object("dest-publish-properties");
-        for (String each : new TreeSet<>(properties.keySet())) {
-            String fault = ShovelTransformer.fault(each, properties.get(each));
-            if (fault != null) {
-                faults.add(fault);
+    private Map<String, Object> readProperties() {
+        Map<String, Object> properties = readObject("dest-publish-properties");
+        for (String propertyName : new TreeSet<>(properties.keySet())) {
+            String error = ShovelTransformer.validateProperty(propertyName, properties.get(propertyName));
+            if (error != null) {
+                errors.add(error);
             }
         }
         return properties;
     }
 
-    private AckMode ackMode() {
-        Object given = values.getOrDefault("ack-mode", AckMode.ON_CONFIRM.word());
-        for (AckMode each : AckMode.values()) {
-            if (each.word().equals(given)) {
-                return each;
+    private AckMode readAckMode() {
+        Object rawValue = values.getOrDefault("ack-mode", AckMode.ON_CONFIRM.parameterValue());
+        for (AckMode mode : AckMode.values()) {
+            if (mode.parameterValue().equals(rawValue)) {
+                return mode;
             }
         }
-        faults.add("ack-mode must be on-confirm, on-publish or no-ack, actually was " + given);
+        errors.add("ack-mode must be on-confirm, on-publish or no-ack, actually was " + rawValue);
         return AckMode.ON_CONFIRM;
     }
 
-    private long messagesMax(AckMode mode) {
-        Object given = values.getOrDefault("src-delete-after", "never");
-        if ("never".equals(given)) {
-            return SourceSettings.FOREVER;
-        } else if ("queue-length".equals(given)) {
+    private long readMessageLimit(AckMode mode) {
+        Object rawValue = values.getOrDefault("src-delete-after", "never");
+        if ("never".equals(rawValue)) {
+            return SourceSettings.UNLIMITED;
+        } else if ("queue-length".equals(rawValue)) {
             return SourceSettings.QUEUE_LENGTH;
-        } else if (given instanceof Number number && isWhole(number) && number.longValue() >= 0) {
+        } else if (rawValue instanceof Number number && isIntegral(number) && number.longValue() >= 0) {
             if (mode == AckMode.NO_ACK) {
-                faults.add("src-delete-after cannot be a number when ack-mode is no-ack");
+                errors.add("src-delete-after cannot be a number when ack-mode is no-ack");
             }
             return number.longValue();
         }
-        faults.add("src-delete-after must be never, queue-length or a number from 0, actually was " + given);
-        return SourceSettings.FOREVER;
+        errors.add("src-delete-after must be never, queue-length or a number from 0, actually was " + rawValue);
+        return SourceSettings.UNLIMITED;
     }
 
-    private List<BrokerAddress> addresses(String key) {
-        Object given = values.get(key);
-        if (given == null) {
-            faults.add("Key \"" + key + "\" not found in " + parameter.name());
+    private List<BrokerAddress> readAddresses(String key) {
+        Object rawValue = values.get(key);
+        if (rawValue == null) {
+            errors.add("Key \"" + key + "\" not found in " + parameter.name());
             return List.of();
         }
-        List<?> texts = given instanceof List<?> list ? list : List.of(given);
-        if (texts.isEmpty()) {
-            faults.add(key + " must have at least one URI");
+        List<?> uris = rawValue instanceof List<?> list ? list : List.of(rawValue);
+        if (uris.isEmpty()) {
+            errors.add(key + " must have at least one URI");
         }
         List<BrokerAddress> addresses = new ArrayList<>();
-        for (Object each : texts) {
+        for (Object each : uris) {
             try {
                 addresses.add(BrokerAddress.parse(String.valueOf(each)));
             } catch (InvalidAddressException | IllegalArgumentException e) {
-                faults.add(key + " " + e.getMessage());
+                errors.add(key + " " + e.getMessage());
             }
         }
         return List.copyOf(addresses);
     }
 
-    private @Nullable String text(String key) {
-        Object given = values.get(key);
-        if (given instanceof String text) {
+    private @Nullable String readString(String key) {
+        Object rawValue = values.get(key);
+        if (rawValue instanceof String text) {
             return text;
         }
         if (!values.containsKey(key)) {
             return null;
         }
-        faults.add(key + " must be a string, actually was " + given);
+        errors.add(key + " must be a string, actually was " + rawValue);
         return null;
     }
 
-    private @Nullable String name(String key) {
-        String name = text(key);
+    private @Nullable String readName(String key) {
+        String name = readString(key);
         if (name != null && !ShortString.fits(name)) {
-            faults.add(key + " is longer than " + ShortString.BYTES_MAX + " bytes");
+            errors.add(key + " is longer than " + ShortString.BYTES_MAX + " bytes");
         }
         return name;
     }
 
-    private boolean flag(String key) {
-        Object given = values.getOrDefault(key, false);
-        if (given instanceof Boolean flag) {
+    private boolean readFlag(String key) {
+        Object rawValue = values.getOrDefault(key, false);
+        if (rawValue instanceof Boolean flag) {
             return flag;
         }
-        faults.add(key + " must be true or false, actually was " + given);
+        errors.add(key + " must be true or false, actually was " + rawValue);
         return false;
     }
 
-    private static boolean isWhole(Number number) {
+    private static boolean isIntegral(Number number) {
         return number.doubleValue() == number.longValue();
     }
 
-    private long number(String key, long otherwise, long min, long max) {
-        Object given = values.getOrDefault(key, otherwise);
-        if (given instanceof Number number
-                && isWhole(number)
+    private long readNumber(String key, long defaultValue, long min, long max) {
+        Object rawValue = values.getOrDefault(key, defaultValue);
+        if (rawValue instanceof Number number
+                && isIntegral(number)
                 && number.longValue() >= min
                 && number.longValue() <= max) {
             return number.longValue();
         }
-        faults.add(key + " must be a number from " + min + " to " + max + ", actually was " + given);
-        return otherwise;
+        errors.add(key + " must be a number from " + min + " to " + max + ", actually was " + rawValue);
+        return defaultValue;
     }
 
     @SuppressWarnings("unchecked") // the keys of JSON objects are strings
-    private Map<String, Object> object(String key) {
-        Object given = values.getOrDefault(key, Map.of());
-        if (given instanceof Map<?, ?> map) {
+    private Map<String, Object> readObject(String key) {
+        Object rawValue = values.getOrDefault(key, Map.of());
+        if (rawValue instanceof Map<?, ?> map) {
             return (Map<String, Object>) map;
         }
         // Some languages write an empty object as an empty list.
-        if (!(given instanceof List<?> list) || !list.isEmpty()) {
-            faults.add(key + " must be an object, actually was " + given);
+        if (!(rawValue instanceof List<?> list) || !list.isEmpty()) {
+            errors.add(key + " must be an object, actually was " + rawValue);
         }
         return Map.of();
     }

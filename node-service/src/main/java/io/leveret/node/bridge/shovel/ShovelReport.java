@@ -24,8 +24,8 @@ public final class ShovelReport {
     /** The record for the API. @param node this node @param nowMillis since 1970 */
     public ShovelView view(String node, long nowMillis) {
         boolean isRunning = progress.state() == BridgeProgress.State.RUNNING;
-        BrokerAddress from = progress.from();
-        BrokerAddress to = progress.to();
+        BrokerAddress source = progress.source();
+        BrokerAddress target = progress.target();
         SourceSpec.Exchange exchange = definition.sourceExchange();
         return new ShovelView(
                 node,
@@ -34,46 +34,51 @@ public final class ShovelReport {
                 definition.vhost().value(),
                 definition.type(),
                 progress.state().name().toLowerCase(Locale.ROOT),
-                from == null ? null : from.shown(),
+                source == null ? null : source.redactedUri(),
                 isRunning ? AMQP : null,
                 isRunning ? AMQP : null,
-                to == null ? null : to.shown(),
+                target == null ? null : target.redactedUri(),
                 definition.sourceQueue(),
                 exchange == null ? null : exchange.name(),
                 exchange == null ? null : exchange.bindingKey(),
-                definition.to().queue(),
-                definition.to().exchange(),
-                definition.changes().routingKey(),
+                definition.target().queue(),
+                definition.target().exchange(),
+                definition.publishOptions().routingKey(),
                 isRunning ? progress.isBlocked() ? "blocked" : "running" : null,
                 progress.reason(),
-                progress.moved(),
-                progress.lastMoved(),
+                progress.transferred(),
+                progress.lastTransferTime(),
                 progress.unroutable(),
-                progress.left() < 0 ? null : progress.left(),
-                progress.upToMillis() == 0 ? null : Math.max(0, nowMillis - progress.upToMillis()) / 1000,
-                place(definition, node));
+                progress.remaining() < 0 ? null : progress.remaining(),
+                progress.caughtUpToMillis() == 0 ? null : Math.max(0, nowMillis - progress.caughtUpToMillis()) / 1000,
+                definitionLocation(definition, node));
     }
 
-    private static @Nullable String place(ShovelDefinition definition, String node) {
+    private static @Nullable String definitionLocation(ShovelDefinition definition, String node) {
         return definition.file() == null ? null : definition.file() + " on " + node;
     }
 
     /** A static shovel that this node does not run. @param node this node */
-    public static ShovelView idle(ShovelDefinition definition, String node) {
-        return idle(definition.vhost(), definition.name(), definition.isPaused(), place(definition, node), null);
+    public static ShovelView idleView(ShovelDefinition definition, String node) {
+        return idleView(
+                definition.vhost(),
+                definition.name(),
+                definition.isPaused(),
+                definitionLocation(definition, node),
+                null);
     }
 
     /** A dynamic shovel that no node runs. @param isPaused an operator has paused it */
-    public static ShovelView idle(ParameterDefinition parameter, boolean isPaused) {
-        return idle(parameter.vhost(), parameter.name(), isPaused, null, ShovelPlanner.failure(parameter));
+    public static ShovelView idleView(ParameterDefinition parameter, boolean isPaused) {
+        return idleView(parameter.vhost(), parameter.name(), isPaused, null, ShovelPlanner.planningFailure(parameter));
     }
 
     /** A dynamic shovel of a passive vhost. */
-    public static ShovelView resting(ParameterDefinition parameter) {
-        return idle(parameter.vhost(), parameter.name(), true, null, "it starts when this vhost is active");
+    public static ShovelView passiveView(ParameterDefinition parameter) {
+        return idleView(parameter.vhost(), parameter.name(), true, null, "it starts when this vhost is active");
     }
 
-    private static ShovelView idle(
+    private static ShovelView idleView(
             VhostName vhost, String name, boolean isPaused, @Nullable String definedIn, @Nullable String failure) {
         return new ShovelView(
                 null,

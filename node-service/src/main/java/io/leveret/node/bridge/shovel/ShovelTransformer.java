@@ -18,56 +18,58 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes a message as its shovel says: exchange, routing key, properties, and headers that name the shovel. Pure. */
 final class ShovelTransformer implements MessageTransformer {
-    private static final String SHOVELLED = "x-shovelled";
-    private static final String SHOVELLED_TIME = "x-shovelled-timestamp";
+    private static final String SHOVELLED_HEADER = "x-shovelled";
+    private static final String TIMESTAMP_HEADER = "x-shovelled-timestamp";
     private static final int PERSISTENT = 2;
 
-    private final TargetSettings to;
-    private final ShovelPublishOptions changes;
-    private final @Nullable Map<String, Object> entry;
+    private final TargetSettings target;
+    private final ShovelPublishOptions publishOptions;
+    private final @Nullable Map<String, Object> headerEntry;
 
-    /** @param entry tells of the shovel in the header {@code x-shovelled}; null: nothing does */
-    ShovelTransformer(TargetSettings to, ShovelPublishOptions changes, @Nullable Map<String, Object> entry) {
-        this.to = to;
-        this.changes = changes;
-        this.entry = entry;
+    /** @param headerEntry tells of the shovel in the header {@code x-shovelled}; null: nothing does */
+    ShovelTransformer(
+            TargetSettings target, ShovelPublishOptions publishOptions, @Nullable Map<String, Object> headerEntry) {
+        this.target = target;
+        this.publishOptions = publishOptions;
+        this.headerEntry = headerEntry;
     }
 
     @Override
-    public Message on(SourceMessage delivery, long nowMillis) {
-        Message taken = delivery.message();
-        String exchange = to.queue() != null ? "" : to.exchange() == null ? taken.exchange() : to.exchange();
-        String key = to.queue() != null
-                ? to.queue()
-                : changes.routingKey() == null ? taken.routingKey() : changes.routingKey();
-        if (changes.properties().isEmpty() && entry == null && !changes.isAddingTime()) {
-            return new Message(exchange, key, taken.header(), taken.body(), taken.isPersistent());
+    public Message transform(SourceMessage delivery, long nowMillis) {
+        Message message = delivery.message();
+        String exchange =
+                target.queue() != null ? "" : target.exchange() == null ? message.exchange() : target.exchange();
+        String routingKey = target.queue() != null
+                ? target.queue()
+                : publishOptions.routingKey() == null ? message.routingKey() : publishOptions.routingKey();
+        if (publishOptions.properties().isEmpty() && headerEntry == null && !publishOptions.addsTimestampHeader()) {
+            return new Message(exchange, routingKey, message.header(), message.body(), message.isPersistent());
         }
-        MessageProperties known = MessageProperties.of(taken);
-        MessagePropertiesBuilder properties = known.toBuilder();
-        changes.properties().forEach((name, value) -> set(properties, property(name), value));
+        MessageProperties original = MessageProperties.of(message);
+        MessagePropertiesBuilder properties = original.toBuilder();
+        publishOptions.properties().forEach((name, value) -> setProperty(properties, findProperty(name), value));
         Map<String, Object> headers = new LinkedHashMap<>();
-        if (entry != null) {
-            Map<String, Object> latest = new LinkedHashMap<>(entry);
+        if (headerEntry != null) {
+            Map<String, Object> newEntry = new LinkedHashMap<>(headerEntry);
             if (delivery.isRedelivered()) {
                 // AMQP has no other way to tell it to the target.
-                latest.put("redelivered", true);
+                newEntry.put("redelivered", true);
             }
-            List<Object> shovels = new ArrayList<>(List.of(latest));
-            shovels.addAll(known.headerElements(SHOVELLED));
-            headers.put(SHOVELLED, shovels);
+            List<Object> shovels = new ArrayList<>(List.of(newEntry));
+            shovels.addAll(original.headerElements(SHOVELLED_HEADER));
+            headers.put(SHOVELLED_HEADER, shovels);
         }
-        if (changes.isAddingTime()) {
-            headers.put(SHOVELLED_TIME, nowMillis / 1000);
+        if (publishOptions.addsTimestampHeader()) {
+            headers.put(TIMESTAMP_HEADER, nowMillis / 1000);
         }
         byte[] header = properties.changeHeaders(Set.of(), headers).toBytes();
         boolean isPersistent = MessageProperties.of(header).deliveryMode() == PERSISTENT;
-        return new Message(exchange, key, header, taken.body(), isPersistent);
+        return new Message(exchange, routingKey, header, message.body(), isPersistent);
     }
 
     /** What is wrong with a property of {@code dest-publish-properties}; null when it can be set. */
-    static @Nullable String fault(String name, @Nullable Object value) {
-        Property property = property(name);
+    static @Nullable String validateProperty(String name, @Nullable Object value) {
+        Property property = findProperty(name);
         if (property == null || property == Property.HEADERS) {
             return "dest-publish-properties has no property " + name;
         }
@@ -84,16 +86,16 @@ final class ShovelTransformer implements MessageTransformer {
         return null;
     }
 
-    private static @Nullable Property property(String name) {
-        for (Property each : Property.values()) {
-            if (each.name().toLowerCase(Locale.ROOT).equals(name)) {
-                return each;
+    private static @Nullable Property findProperty(String name) {
+        for (Property property : Property.values()) {
+            if (property.name().toLowerCase(Locale.ROOT).equals(name)) {
+                return property;
             }
         }
         return null;
     }
 
-    private static void set(MessagePropertiesBuilder properties, @Nullable Property property, Object value) {
+    private static void setProperty(MessagePropertiesBuilder properties, @Nullable Property property, Object value) {
         if (property == Property.DELIVERY_MODE) {
             properties.deliveryMode(((Number) value).intValue());
         } else if (property == Property.PRIORITY) {

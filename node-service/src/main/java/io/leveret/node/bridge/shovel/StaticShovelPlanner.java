@@ -17,25 +17,25 @@ public final class StaticShovelPlanner implements Planner {
     private final Map<String, BridgePlan> plans = new TreeMap<>();
 
     public StaticShovelPlanner(List<ShovelDefinition> shovels) {
-        for (ShovelDefinition each : shovels) {
-            if (!each.isPaused()) {
-                plans.put(task(each.vhost(), each.name()), each);
+        for (ShovelDefinition shovel : shovels) {
+            if (!shovel.isPaused()) {
+                plans.put(taskName(shovel.vhost(), shovel.name()), shovel);
             }
         }
     }
 
     /** The task of a static shovel in the metadata. */
-    public static String task(VhostName vhost, String name) {
+    public static String taskName(VhostName vhost, String name) {
         return TASK_PREFIX + vhost + '\0' + name;
     }
 
     @Override
-    public void plan(ClusterImage image, Plans into) {
-        plans.forEach(into::add);
+    public void plan(ClusterImage image, Plans result) {
+        plans.forEach(result::add);
     }
 
     @Override
-    public boolean isConcerned(ClusterDelta delta) {
+    public boolean isAffectedBy(ClusterDelta delta) {
         return false;
     }
 }

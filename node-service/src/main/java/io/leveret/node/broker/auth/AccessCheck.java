@@ -24,7 +24,7 @@ public record AccessCheck(
         TOPIC;
 
         /** As RabbitMQ writes it. */
-        public String word() {
+        public String lowerCaseName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -34,8 +34,8 @@ public record AccessCheck(
     }
 
     public static AccessCheck resource(Kind kind, VhostName vhost, String name, Permission permission) {
-        String shown = kind == Kind.EXCHANGE && name.isEmpty() ? DEFAULT_EXCHANGE : name;
-        return new AccessCheck(kind, vhost, shown, permission, "", "");
+        String resourceName = kind == Kind.EXCHANGE && name.isEmpty() ? DEFAULT_EXCHANGE : name;
+        return new AccessCheck(kind, vhost, resourceName, permission, "", "");
     }
 
     public static AccessCheck topic(VhostName vhost, String exchange, Permission permission, String routingKey) {
@@ -43,12 +43,12 @@ public record AccessCheck(
     }
 
     /** What is asked for, as a refusal names it. */
-    String shown() {
-        String inVhost = "vhost '" + vhost + "'";
+    String describe() {
+        String vhostDescription = "vhost '" + vhost + "'";
         return switch (kind) {
-            case VHOST -> inVhost;
-            case QUEUE, EXCHANGE -> kind.word() + " '" + name + "' in " + inVhost;
-            case TOPIC -> "topic '" + routingKey + "' in exchange '" + name + "' in " + inVhost;
+            case VHOST -> vhostDescription;
+            case QUEUE, EXCHANGE -> kind.lowerCaseName() + " '" + name + "' in " + vhostDescription;
+            case TOPIC -> "topic '" + routingKey + "' in exchange '" + name + "' in " + vhostDescription;
         };
     }
 }

@@ -15,29 +15,29 @@ import org.jspecify.annotations.Nullable;
  * What a backend has answered for one connection or request. A grant that is in use is asked for again in the background, so
  * a publisher does not wait, and goes on through an outage. One that was idle is forgotten. A refusal counts once. Any thread.
  *
- * <p>Bound: {@link #GRANTS_MAX} grants, and one open question for each channel.
+ * <p>Bound: {@link #MAX_GRANTS} grants, and one open question for each channel.
  */
 final class AccessDecisionCache {
-    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final int GRANTS_MAX = 256;
+    private static final long REFRESH_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long REFUSAL_RETENTION_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int MAX_GRANTS = 256;
 
     private final Function<AccessCheck, CompletionStage<Boolean>> backend;
     private final NodeClock clock;
-    private final Map<AccessCheck, Decision> answers = new LinkedHashMap<>(4, 0.75f, true);
+    private final Map<AccessCheck, Decision> decisions = new LinkedHashMap<>(4, 0.75f, true);
 
     private static final class Decision {
-        private final CompletableFuture<Void> first = new CompletableFuture<>();
-        private boolean isAnswered;
+        private final CompletableFuture<Void> firstResponse = new CompletableFuture<>();
+        private boolean isDecided;
         private boolean isAllowed;
         private boolean isUsed;
-        private boolean isAsking;
-        private long answeredAtNanos;
+        private boolean isInFlight;
+        private long decidedAtNanos;
         private long usedAtNanos;
         private @Nullable BackendUnavailableException outage;
 
         boolean isIdle(long nowNanos) {
-            return isAnswered && nowNanos - usedAtNanos > FRESH_NANOS;
+            return isDecided && nowNanos - usedAtNanos > REFRESH_AFTER_NANOS;
         }
     }
 
@@ -47,76 +47,79 @@ final class AccessDecisionCache {
     }
 
     /** Throws {@link AuthorizationPendingException} or {@link BackendUnavailableException} if there is no answer. */
-    synchronized boolean allows(AccessCheck question) {
+    synchronized boolean allows(AccessCheck check) {
         long now = clock.nanoTime();
-        Decision answer = answerFor(question, now);
-        if (!answer.isAnswered) {
-            throw new AuthorizationPendingException(answer.first);
+        Decision decision = getOrRequest(check, now);
+        if (!decision.isDecided) {
+            throw new AuthorizationPendingException(decision.firstResponse);
         }
-        answer.isUsed = true;
-        answer.usedAtNanos = now;
-        if (!answer.isAllowed) {
-            answers.remove(question);
-            if (answer.outage != null) {
-                throw answer.outage;
+        decision.isUsed = true;
+        decision.usedAtNanos = now;
+        if (!decision.isAllowed) {
+            decisions.remove(check);
+            if (decision.outage != null) {
+                throw decision.outage;
             }
         }
-        return answer.isAllowed;
+        return decision.isAllowed;
     }
 
     /** Sends a question whose answer will be needed soon. */
-    synchronized void askAhead(AccessCheck question) {
-        answerFor(question, clock.nanoTime());
+    synchronized void prefetch(AccessCheck check) {
+        getOrRequest(check, clock.nanoTime());
     }
 
-    private Decision answerFor(AccessCheck question, long now) {
-        Decision answer = answers.get(question);
+    private Decision getOrRequest(AccessCheck check, long now) {
+        Decision decision = decisions.get(check);
         // A refusal waits for a caller that checks seldom, such as a slow move.
-        if (answer == null || (answer.isIdle(now) && (answer.isAllowed || now - answer.usedAtNanos > REFUSAL_NANOS))) {
-            forgetOld(now);
-            answer = new Decision();
-            answers.put(question, answer);
-            ask(question, answer, now);
-        } else if (answer.isAllowed && !answer.isAsking && now - answer.answeredAtNanos > FRESH_NANOS) {
-            ask(question, answer, now);
+        if (decision == null
+                || (decision.isIdle(now)
+                        && (decision.isAllowed || now - decision.usedAtNanos > REFUSAL_RETENTION_NANOS))) {
+            evictExpired(now);
+            decision = new Decision();
+            decisions.put(check, decision);
+            request(check, decision, now);
+        } else if (decision.isAllowed && !decision.isInFlight && now - decision.decidedAtNanos > REFRESH_AFTER_NANOS) {
+            request(check, decision, now);
         }
-        return answer;
+        return decision;
     }
 
-    private void forgetOld(long now) {
-        for (Iterator<Decision> oldestFirst = answers.values().iterator(); oldestFirst.hasNext(); ) {
-            Decision each = oldestFirst.next();
-            if (!each.isIdle(now) && !(each.isUsed && answers.size() >= GRANTS_MAX)) {
+    private void evictExpired(long now) {
+        for (Iterator<Decision> oldestFirst = decisions.values().iterator(); oldestFirst.hasNext(); ) {
+            Decision decision = oldestFirst.next();
+            if (!decision.isIdle(now) && !(decision.isUsed && decisions.size() >= MAX_GRANTS)) {
                 return;
             }
             oldestFirst.remove();
         }
     }
 
-    private void ask(AccessCheck question, Decision answer, long startNanos) {
-        answer.isAsking = true;
-        backend.apply(question).whenComplete((isAllowed, thrown) -> {
-            answered(answer, thrown == null && isAllowed, thrown, startNanos);
-            answer.first.complete(null);
+    private void request(AccessCheck check, Decision decision, long startNanos) {
+        decision.isInFlight = true;
+        backend.apply(check).whenComplete((isAllowed, thrown) -> {
+            onResponse(decision, thrown == null && isAllowed, thrown, startNanos);
+            decision.firstResponse.complete(null);
         });
     }
 
-    private synchronized void answered(
-            Decision answer, boolean isAllowed, @Nullable Throwable thrown, long startNanos) {
+    private synchronized void onResponse(
+            Decision decision, boolean isAllowed, @Nullable Throwable thrown, long startNanos) {
         long now = clock.nanoTime();
-        if (!answer.isAnswered) {
-            answer.usedAtNanos = now;
-            answer.outage = thrown != null && Causes.unwrap(thrown) instanceof BackendUnavailableException e ? e : null;
-            if (now - startNanos > FRESH_NANOS / 2) {
+        if (!decision.isDecided) {
+            decision.usedAtNanos = now;
+            decision.outage =
+                    thrown != null && Causes.unwrap(thrown) instanceof BackendUnavailableException e ? e : null;
+            if (now - startNanos > REFRESH_AFTER_NANOS / 2) {
                 // The command that waits still needs its earlier answers. Otherwise it would ask in a circle.
-                answers.values().stream()
+                decisions.values().stream()
                         .filter(each -> !each.isIdle(startNanos))
                         .forEach(each -> each.usedAtNanos = now);
             }
         }
-        answer.isAllowed = thrown == null ? isAllowed : answer.isAllowed;
-        answer.isAnswered = true;
-        answer.isAsking = false;
-        answer.answeredAtNanos = now;
+        decision.isAllowed = thrown == null ? isAllowed : decision.isAllowed;
+        decision.isDecided = true;
+        decision.isInFlight = false;
+        decision.decidedAtNanos = now;
     }
 }

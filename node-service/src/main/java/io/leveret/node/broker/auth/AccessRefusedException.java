@@ -12,9 +12,9 @@ public final class AccessRefusedException extends RuntimeException {
 
     /** @param reason null if the missing permission is all that there is to say */
     AccessRefusedException(
-            String what, UserName user, @Nullable String reason, @Nullable BackendUnavailableException outage) {
+            String resource, UserName user, @Nullable String reason, @Nullable BackendUnavailableException outage) {
         super(
-                "access to " + what + " refused for user '" + user + "'" + (reason == null ? "" : ": " + reason),
+                "access to " + resource + " refused for user '" + user + "'" + (reason == null ? "" : ": " + reason),
                 null,
                 false,
                 false);
@@ -22,8 +22,8 @@ public final class AccessRefusedException extends RuntimeException {
         this.outage = outage;
     }
 
-    AccessRefusedException(VhostName passive) {
-        super(VhostReplicationState.refusal(passive), null, false, false);
+    AccessRefusedException(VhostName passiveVhost) {
+        super(VhostReplicationState.passiveMessage(passiveVhost), null, false, false);
         this.isPassive = true;
         this.outage = null;
     }

@@ -31,7 +31,7 @@ public interface AuthBackend extends AutoCloseable {
     }
 
     /** What an account may do. This backend has made the account, perhaps on another node. */
-    Authorizer rights(Account account);
+    Authorizer authorizerFor(Account account);
 
     /** Fails if the backend's server is not usable now. It needs no user. */
     CompletionStage<Void> probe();

@@ -27,30 +27,34 @@ import org.slf4j.LoggerFactory;
  */
 public final class Authenticator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
-    private static final int LOGGED_LETTERS_MAX = 1_000;
+    private static final int MAX_LOGGED_CHARS = 1_000;
 
     private final Permissions permissions;
     private final ChainSettings settings;
     private final NodeClock clock;
-    private final InternalBackend internal;
-    private final Map<String, ResilientAuthBackend> external = new LinkedHashMap<>();
+    private final InternalBackend internalBackend;
+    private final Map<String, ResilientAuthBackend> externalBackends = new LinkedHashMap<>();
     private final LoginAttempts attempts = new LoginAttempts();
     private final LoginThrottle throttle = new LoginThrottle();
 
     /**
-     * @param hashing checks the passwords of internal users; its owner bounds its queue
+     * @param hashingExecutor checks the passwords of internal users; its owner bounds its queue
      * @param timer runs the timeouts and probes of external backends
      */
     public Authenticator(
-            Permissions permissions, Executor hashing, ChainSettings settings, NodeClock clock, SerialExecutor timer) {
+            Permissions permissions,
+            Executor hashingExecutor,
+            ChainSettings settings,
+            NodeClock clock,
+            SerialExecutor timer) {
         this.permissions = permissions;
         this.settings = settings;
         this.clock = clock;
-        this.internal = new InternalBackend(permissions, hashing);
+        this.internalBackend = new InternalBackend(permissions, hashingExecutor);
         settings.backends()
-                .forEach((name, each) -> external.put(
+                .forEach((name, each) -> externalBackends.put(
                         name, new ResilientAuthBackend(each.open(clock::currentTimeMillis), settings, clock, timer)));
-        external.values().forEach(ResilientAuthBackend::startProbing);
+        externalBackends.values().forEach(ResilientAuthBackend::startProbing);
     }
 
     /** The login attempts of this node, for listings. Each protocol server counts its own. */
@@ -68,7 +72,7 @@ public final class Authenticator implements AutoCloseable {
     }
 
     public List<ResilientAuthBackend> externalBackends() {
-        return List.copyOf(external.values());
+        return List.copyOf(externalBackends.values());
     }
 
     public Duration expiryGrace() {
@@ -76,36 +80,37 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /** Tries the whole chain. @param password null for a user whom a client certificate has authenticated */
-    public CompletionStage<@Nullable Login> logIn(String user, byte @Nullable [] password, InetAddress from) {
-        return logIn(new Attempt(user, password, from), link -> true);
+    public CompletionStage<@Nullable Login> logIn(String user, byte @Nullable [] password, InetAddress clientAddress) {
+        return logIn(new Attempt(user, password, clientAddress), link -> true);
     }
 
     /**
      * The login, or null when all backends refuse it. The stage completes on any thread. It fails with {@link
      * BackendUnavailableException} when a backend that might have accepted it is down, and with {@link
-     * LoginsOverloadedException} when too many passwords wait or {@link LoginThrottle#mayTry} refuses.
+     * LoginsOverloadedException} when too many passwords wait or {@link LoginThrottle#tryAcquireCheck} refuses.
      *
-     * @param isTried chooses the entries of the chain
+     * @param linkFilter chooses the entries of the chain
      */
-    public CompletionStage<@Nullable Login> logIn(Attempt attempt, Predicate<ChainLink> isTried) {
-        if (attempt.password() != null && !throttle.mayTry(attempt.user(), attempt.from(), clock.nanoTime())) {
+    public CompletionStage<@Nullable Login> logIn(Attempt attempt, Predicate<ChainLink> linkFilter) {
+        if (attempt.password() != null
+                && !throttle.tryAcquireCheck(attempt.user(), attempt.clientAddress(), clock.nanoTime())) {
             return CompletableFuture.failedFuture(
                     new LoginsOverloadedException("too many failed logins as this user from this address"));
         }
         return new LoginChain(attempt, this::backend, permissions, settings.loopbackUsers(), false)
-                .through(chain().stream().filter(isTried).toList())
-                .<@Nullable Login>thenApply(verdict -> counted(attempt, verdict));
+                .tryLinks(chain().stream().filter(linkFilter).toList())
+                .<@Nullable Login>thenApply(verdict -> recordVerdict(attempt, verdict));
     }
 
-    private @Nullable Login counted(Attempt attempt, Verdict verdict) {
+    private @Nullable Login recordVerdict(Attempt attempt, Verdict verdict) {
         Login login = verdict.login();
-        boolean isWrongForInternal =
-                verdict.steps().stream().anyMatch(each -> each.result().equals(InternalBackend.WRONG_PASSWORD));
+        boolean isWrongInternalPassword =
+                verdict.steps().stream().anyMatch(step -> step.result().equals(InternalBackend.WRONG_PASSWORD));
         if (login != null) {
             // A token or a namesake must not exempt the name of an internal user from the throttle.
             if (!isInternalName(attempt.user())
-                    || (login.hasInternalRights() && !login.link().takesTokens())) {
-                throttle.succeeded(attempt.user(), attempt.from());
+                    || (login.hasInternalPermissions() && !login.link().usesTokens())) {
+                throttle.recordSuccess(attempt.user(), attempt.clientAddress());
             }
             return login;
         }
@@ -115,65 +120,66 @@ public final class Authenticator implements AutoCloseable {
                 .findFirst()
                 .orElse(null);
         // An outage must not let somebody guess the passwords of internal users freely.
-        if (outage == null || isWrongForInternal) {
-            throttle.failed(attempt.user(), attempt.from(), clock.nanoTime());
+        if (outage == null || isWrongInternalPassword) {
+            throttle.recordFailure(attempt.user(), attempt.clientAddress(), clock.nanoTime());
         }
         if (outage != null) {
             throw outage;
         }
-        if (!external.isEmpty()) {
-            LOG.info("login from {} refused: {}", attempt.from().getHostAddress(), reasons(verdict));
+        if (!externalBackends.isEmpty()) {
+            LOG.info("login from {} refused: {}", attempt.clientAddress().getHostAddress(), formatReasons(verdict));
         }
         return null;
     }
 
     private boolean isInternalName(String user) {
-        return InternalBackend.known(permissions.definitions().image(), user) != null;
+        return InternalBackend.findUser(permissions.definitions().image(), user) != null;
     }
 
-    private static String reasons(Verdict verdict) {
-        String all = verdict.steps().stream()
-                .map(each -> each.backend() + ": "
-                        + (each.result() instanceof LoginResult.Refused refused ? refused.reason() : "accepted"))
+    private static String formatReasons(Verdict verdict) {
+        String joined = verdict.steps().stream()
+                .map(step -> step.backend() + ": "
+                        + (step.result() instanceof LoginResult.Refused refused ? refused.reason() : "accepted"))
                 .collect(Collectors.joining("; "));
-        return all.substring(0, Math.min(all.length(), LOGGED_LETTERS_MAX)).replaceAll("\\p{Cntrl}", " ");
+        return joined.substring(0, Math.min(joined.length(), MAX_LOGGED_CHARS)).replaceAll("\\p{Cntrl}", " ");
     }
 
     /** Counts an attempt that named no user, or could not be read. */
-    public void failedWithoutUser(String protocol, InetAddress from) {
-        attempts.count(protocol, from, "", false);
-        throttle.failed("", from, clock.nanoTime());
+    public void recordAnonymousFailure(String protocol, InetAddress clientAddress) {
+        attempts.recordAttempt(protocol, clientAddress, "", false);
+        throttle.recordFailure("", clientAddress, clock.nanoTime());
     }
 
     /** Tries a login for the operator: with notes, past the cache, and without counting it. */
     public CompletionStage<Verdict> explain(Attempt attempt) {
-        return new LoginChain(attempt, this::backend, permissions, settings.loopbackUsers(), true).through(chain());
+        return new LoginChain(attempt, this::backend, permissions, settings.loopbackUsers(), true).tryLinks(chain());
     }
 
     /** One answer for a login, with notes and past the cache. */
-    public CompletionStage<Boolean> explain(Login login, AccessCheck question, Consumer<String> notes) {
-        Authorizer rights = backendRights(login);
-        Boolean known = rights.known(question);
-        return known == null
-                ? guarded(login.link().authz()).ask(login.account(), rights, question, notes)
-                : CompletableFuture.completedFuture(known);
+    public CompletionStage<Boolean> explain(Login login, AccessCheck accessCheck, Consumer<String> notes) {
+        Authorizer authorizer = authorizerFor(login);
+        Boolean decision = authorizer.checkLocally(accessCheck);
+        return decision == null
+                ? externalBackend(login.link().authz()).checkAccess(login.account(), authorizer, accessCheck, notes)
+                : CompletableFuture.completedFuture(decision);
     }
 
     /** @throws BackendUnavailableException if the login is from another node, and this one lacks its backend */
-    public Authorizer backendRights(Login login) {
-        return backend(login.link().authz()).rights(login.account());
+    public Authorizer authorizerFor(Login login) {
+        return backend(login.link().authz()).authorizerFor(login.account());
     }
 
-    /** The rights for one connection or request. Throws as {@link #backendRights} does. */
-    public PermissionChecker rightsOf(Login login) {
-        Authorizer rights = backendRights(login);
-        ResilientAuthBackend backend = external.get(login.link().authz());
-        AccessDecisionCache asked = backend == null
+    /** The rights for one connection or request. Throws as {@link #authorizerFor} does. */
+    public PermissionChecker checkerFor(Login login) {
+        Authorizer authorizer = authorizerFor(login);
+        ResilientAuthBackend backend = externalBackends.get(login.link().authz());
+        AccessDecisionCache decisionCache = backend == null
                 ? null
                 : new AccessDecisionCache(
-                        question -> backend.ask(login.account(), rights, question, ResilientAuthBackend.NO_NOTES),
+                        accessCheck -> backend.checkAccess(
+                                login.account(), authorizer, accessCheck, ResilientAuthBackend.NO_NOTES),
                         clock);
-        return PermissionChecker.of(permissions, new Subject(login, rights, asked, () -> isExpired(login)));
+        return PermissionChecker.of(permissions, new Subject(login, authorizer, decisionCache, () -> isExpired(login)));
     }
 
     public boolean isExpired(Login login) {
@@ -181,11 +187,11 @@ public final class Authenticator implements AutoCloseable {
     }
 
     private AuthBackend backend(String name) {
-        return name.equals(AuthBackend.INTERNAL) ? internal : guarded(name);
+        return name.equals(AuthBackend.INTERNAL) ? internalBackend : externalBackend(name);
     }
 
-    private ResilientAuthBackend guarded(String name) {
-        ResilientAuthBackend backend = external.get(name);
+    private ResilientAuthBackend externalBackend(String name) {
+        ResilientAuthBackend backend = externalBackends.get(name);
         if (backend == null) {
             throw new BackendUnavailableException(name, "it is not in auth_backends on every node");
         }
@@ -194,6 +200,6 @@ public final class Authenticator implements AutoCloseable {
 
     @Override
     public void close() {
-        external.values().forEach(ResilientAuthBackend::close);
+        externalBackends.values().forEach(ResilientAuthBackend::close);
     }
 }

@@ -7,15 +7,15 @@ import java.util.concurrent.CompletionStage;
  * check. So a command checks before it changes anything.
  */
 public final class AuthorizationPendingException extends RuntimeException {
-    private final transient CompletionStage<Void> answered;
+    private final transient CompletionStage<Void> completion;
 
-    AuthorizationPendingException(CompletionStage<Void> answered) {
+    AuthorizationPendingException(CompletionStage<Void> completion) {
         super("an authentication backend has not answered yet", null, false, false);
-        this.answered = answered;
+        this.completion = completion;
     }
 
     /** Completes on any thread. It never fails: the repeated check reports an outage. */
-    public CompletionStage<Void> answered() {
-        return answered;
+    public CompletionStage<Void> completion() {
+        return completion;
     }
 }

@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
 public interface Authorizer {
     /** The answer if it needs no server, or else null. Event loops call this for every message, so it must be cheap. */
     @Nullable
-    Boolean known(AccessCheck question);
+    Boolean checkLocally(AccessCheck accessCheck);
 
-    /** Asks the server, after {@link #known} has returned null. See {@link AuthBackend} for failures and notes. */
-    default CompletionStage<Boolean> ask(AccessCheck question, Consumer<String> notes) {
-        return CompletableFuture.completedFuture(Boolean.TRUE.equals(known(question)));
+    /** Asks the server, after {@link #checkLocally} has returned null. See {@link AuthBackend} for failures and notes. */
+    default CompletionStage<Boolean> checkRemotely(AccessCheck accessCheck, Consumer<String> notes) {
+        return CompletableFuture.completedFuture(Boolean.TRUE.equals(checkLocally(accessCheck)));
     }
 
     /**
      * The rights in this vhost that hold without asking a server, with all variables replaced. It never allows more than
-     * {@link #known}, apart from the access to the vhost itself.
+     * {@link #checkLocally}, apart from the access to the vhost itself.
      */
     default List<Scope> scopesIn(VhostName vhost) {
         return List.of();
     }
 
     /** What the user would need, to end the message of a refusal, such as "the token has no scope …"; or null. */
-    default @Nullable String missing(AccessCheck refused) {
+    default @Nullable String refusalHint(AccessCheck deniedCheck) {
         return null;
     }
 }

@@ -11,12 +11,14 @@ public record ChainLink(String authn, String authz) {
 
     /** Reads what {@link #toString} writes. */
     public static ChainLink parse(String text) {
-        int plus = text.indexOf('+');
-        return plus < 0 ? new ChainLink(text, text) : new ChainLink(text.substring(0, plus), text.substring(plus + 1));
+        int plusIndex = text.indexOf('+');
+        return plusIndex < 0
+                ? new ChainLink(text, text)
+                : new ChainLink(text.substring(0, plusIndex), text.substring(plusIndex + 1));
     }
 
     /** Whether the secret of a login is a token, which names its user and can be renewed. */
-    public boolean takesTokens() {
+    public boolean usesTokens() {
         return authn.equals(AuthBackend.OAUTH2);
     }
 

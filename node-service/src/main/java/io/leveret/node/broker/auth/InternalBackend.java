@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
 /** The users in the cluster's definitions. Hashing runs on an executor of its own, never on an event loop. Any thread. */
 final class InternalBackend implements AuthBackend {
     static final LoginResult WRONG_PASSWORD = new LoginResult.Refused("wrong password");
-    private static final LoginResult UNKNOWN = new LoginResult.Refused("no such user");
+    private static final LoginResult UNKNOWN_USER = new LoginResult.Refused("no such user");
 
     private final Permissions permissions;
     private final Definitions definitions;
-    private final Executor hashing;
+    private final Executor hashingExecutor;
 
-    InternalBackend(Permissions permissions, Executor hashing) {
+    InternalBackend(Permissions permissions, Executor hashingExecutor) {
         this.permissions = permissions;
         this.definitions = permissions.definitions();
-        this.hashing = hashing;
+        this.hashingExecutor = hashingExecutor;
     }
 
     static Account account(UserName user) {
@@ -42,11 +42,11 @@ final class InternalBackend implements AuthBackend {
     @Override
     public CompletionStage<LoginResult> authenticate(String user, byte @Nullable [] password, Consumer<String> notes) {
         try {
-            UserDefinition known = known(definitions.image(), user);
-            return check(known, password)
+            UserDefinition definition = findUser(definitions.image(), user);
+            return verifyPassword(definition, password)
                     .thenCompose(result -> result instanceof LoginResult.Accepted
                             ? CompletableFuture.completedFuture(result)
-                            : again(user, password, known, result));
+                            : recheckWhenCurrent(user, password, definition, result));
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new LoginsOverloadedException("too many concurrent logins"));
         }
@@ -61,34 +61,36 @@ final class InternalBackend implements AuthBackend {
      * Checks again after this node has caught up, because the user or the password may be new. Hashes only if the
      * record has changed.
      */
-    private CompletionStage<LoginResult> again(
-            String user, byte @Nullable [] password, @Nullable UserDefinition before, LoginResult refusal) {
+    private CompletionStage<LoginResult> recheckWhenCurrent(
+            String user, byte @Nullable [] password, @Nullable UserDefinition previous, LoginResult refusal) {
         return definitions
-                .upToDate()
+                .fetchLatest()
                 .thenCompose(image -> {
-                    UserDefinition now = known(image, user);
-                    return Objects.equals(now, before)
+                    UserDefinition current = findUser(image, user);
+                    return Objects.equals(current, previous)
                             ? CompletableFuture.completedFuture(refusal)
-                            : check(now, password);
+                            : verifyPassword(current, password);
                 })
-                .exceptionally(fault -> refusal);
+                .exceptionally(error -> refusal);
     }
 
-    private CompletableFuture<LoginResult> check(@Nullable UserDefinition known, byte @Nullable [] password) {
+    private CompletableFuture<LoginResult> verifyPassword(
+            @Nullable UserDefinition definition, byte @Nullable [] password) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    if (known == null) {
-                        return UNKNOWN;
+                    if (definition == null) {
+                        return UNKNOWN_USER;
                     }
                     return password == null
-                                    || PasswordHash.matches(known.passwordHash(), known.hashingAlgorithm(), password)
-                            ? new LoginResult.Accepted(account(known.name()))
+                                    || PasswordHash.matches(
+                                            definition.passwordHash(), definition.hashingAlgorithm(), password)
+                            ? new LoginResult.Accepted(account(definition.name()))
                             : WRONG_PASSWORD;
                 },
-                hashing);
+                hashingExecutor);
     }
 
-    static @Nullable UserDefinition known(DefinitionsImage image, String user) {
+    static @Nullable UserDefinition findUser(DefinitionsImage image, String user) {
         try {
             return image.user(new UserName(user));
         } catch (IllegalArgumentException invalidName) {
@@ -97,8 +99,8 @@ final class InternalBackend implements AuthBackend {
     }
 
     @Override
-    public Authorizer rights(Account account) {
-        return permissions.rights(account.name());
+    public Authorizer authorizerFor(Account account) {
+        return permissions.authorizerFor(account.name());
     }
 
     @Override

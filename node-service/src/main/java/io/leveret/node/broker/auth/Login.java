@@ -24,7 +24,7 @@ public record Login(ChainLink link, Account account, String peerHost) {
     }
 
     /** Whether its permissions are those of the internal user with this name. */
-    public boolean hasInternalRights() {
+    public boolean hasInternalPermissions() {
         return link.authz().equals(AuthBackend.INTERNAL);
     }
 

@@ -16,15 +16,15 @@ public final class LoginAttempts {
 
     public static final String HTTP = "http";
     /** The number of remembered sources. A new one replaces the one that was seen last the longest time ago. */
-    static final int SOURCES_MAX = 1_000;
+    static final int MAX_SOURCES = 1_000;
     /** The length to which user names are cut, because clients may send names of any length. */
-    private static final int NAME_LENGTH_MAX = 255;
+    private static final int MAX_NAME_LENGTH = 255;
 
     private final Map<String, Counts> byProtocol = new LinkedHashMap<>();
     private final Map<Source, Counts> bySource = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Source, Counts> eldest) {
-            return size() > SOURCES_MAX;
+            return size() > MAX_SOURCES;
         }
     };
 
@@ -55,36 +55,36 @@ public final class LoginAttempts {
     public record Row(@Nullable String address, @Nullable String user, String protocol, long succeeded, long failed) {}
 
     /** @param user empty when the attempt named none */
-    public synchronized void count(String protocol, InetAddress from, String user, boolean isSuccess) {
-        String name = user.length() > NAME_LENGTH_MAX ? user.substring(0, NAME_LENGTH_MAX) : user;
+    public synchronized void recordAttempt(String protocol, InetAddress clientAddress, String user, boolean isSuccess) {
+        String name = user.length() > MAX_NAME_LENGTH ? user.substring(0, MAX_NAME_LENGTH) : user;
         byProtocol.computeIfAbsent(protocol, key -> new Counts()).add(isSuccess);
         if (tracksSources) {
-            bySource.computeIfAbsent(new Source(from.getHostAddress(), name, protocol), key -> new Counts())
+            bySource.computeIfAbsent(new Source(clientAddress.getHostAddress(), name, protocol), key -> new Counts())
                     .add(isSuccess);
         }
     }
 
     /** Whether further attempts are counted by user and address, too. They are at first. */
-    public synchronized void trackSources(boolean isOn) {
-        tracksSources = isOn;
+    public synchronized void setTrackSources(boolean isEnabled) {
+        tracksSources = isEnabled;
     }
 
     /** A row for each protocol that was used. */
     public synchronized List<Row> protocols() {
         return byProtocol.entrySet().stream()
-                .map(each -> new Row(null, null, each.getKey(), each.getValue().succeeded, each.getValue().failed))
+                .map(entry -> new Row(null, null, entry.getKey(), entry.getValue().succeeded, entry.getValue().failed))
                 .toList();
     }
 
     /** A row for each source that is remembered. */
     public synchronized List<Row> sources() {
         return bySource.entrySet().stream()
-                .map(each -> new Row(
-                        each.getKey().address(),
-                        each.getKey().user(),
-                        each.getKey().protocol(),
-                        each.getValue().succeeded,
-                        each.getValue().failed))
+                .map(entry -> new Row(
+                        entry.getKey().address(),
+                        entry.getKey().user(),
+                        entry.getKey().protocol(),
+                        entry.getValue().succeeded,
+                        entry.getValue().failed))
                 .toList();
     }
 

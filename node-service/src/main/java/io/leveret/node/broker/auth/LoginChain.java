@@ -21,18 +21,18 @@ import org.jspecify.annotations.Nullable;
  * accepts it decides all rights. One step runs at a time, on any thread.
  */
 public final class LoginChain {
-    private static final LoginResult ONLY_LOOPBACK =
+    private static final LoginResult LOOPBACK_ONLY_REFUSAL =
             new LoginResult.Refused("this user may log in only from the node's own machine (loopback_users)");
 
     private final Attempt attempt;
     private final Function<String, AuthBackend> backends;
     private final Permissions permissions;
     private final Set<String> loopbackUsers;
-    private final boolean takesNotes;
+    private final boolean collectsNotes;
     private final List<Step> steps = new ArrayList<>();
 
     /** @param password null if the client's certificate has proven the name */
-    public record Attempt(String user, byte @Nullable [] password, InetAddress from) {
+    public record Attempt(String user, byte @Nullable [] password, InetAddress clientAddress) {
         @Override
         public String toString() {
             return "Attempt[" + user + "]";
@@ -50,64 +50,68 @@ public final class LoginChain {
     /** @param login null if no entry has accepted it */
     public record Verdict(@Nullable Login login, List<Step> steps) {}
 
-    /** @param takesNotes then no backend answers from its cache */
+    /** @param collectsNotes then no backend answers from its cache */
     LoginChain(
             Attempt attempt,
             Function<String, AuthBackend> backends,
             Permissions permissions,
             Set<String> loopbackUsers,
-            boolean takesNotes) {
+            boolean collectsNotes) {
         this.attempt = attempt;
         this.backends = backends;
         this.permissions = permissions;
         this.loopbackUsers = loopbackUsers;
-        this.takesNotes = takesNotes;
+        this.collectsNotes = collectsNotes;
     }
 
-    CompletionStage<Verdict> through(List<ChainLink> links) {
+    CompletionStage<Verdict> tryLinks(List<ChainLink> links) {
         if (links.isEmpty()) {
-            return done(null);
+            return completeWith(null);
         }
-        return at(links.get(0))
-                .thenCompose(verdict ->
-                        verdict.login() == null ? through(links.subList(1, links.size())) : done(verdict.login()));
+        return tryLink(links.get(0))
+                .thenCompose(verdict -> verdict.login() == null
+                        ? tryLinks(links.subList(1, links.size()))
+                        : completeWith(verdict.login()));
     }
 
-    private CompletionStage<Verdict> done(@Nullable Login login) {
+    private CompletionStage<Verdict> completeWith(@Nullable Login login) {
         return CompletableFuture.completedFuture(new Verdict(login, steps));
     }
 
-    private CompletionStage<Verdict> at(ChainLink link) {
-        return step(link.authn(), true, notes -> authenticate(link, notes)).thenCompose(first -> {
-            if (!(first instanceof LoginResult.Accepted proven)) {
-                return done(null);
+    private CompletionStage<Verdict> tryLink(ChainLink link) {
+        return runStep(link.authn(), true, notes -> authenticate(link, notes)).thenCompose(authnResult -> {
+            if (!(authnResult instanceof LoginResult.Accepted authenticated)) {
+                return completeWith(null);
             }
-            Account who = proven.account();
-            return link.authn().equals(link.authz()) ? done(login(link, who, who)) : authorize(link, who);
+            Account authnAccount = authenticated.account();
+            return link.authn().equals(link.authz())
+                    ? completeWith(createLogin(link, authnAccount, authnAccount))
+                    : authorize(link, authnAccount);
         });
     }
 
     private CompletionStage<LoginResult> authenticate(ChainLink link, Consumer<String> notes) {
         String backend = link.authn();
         // A token names its user itself. Other names are refused first, so that nobody can try their passwords.
-        if (!link.takesTokens()) {
+        if (!link.usesTokens()) {
             if (attempt.user().isEmpty()) {
                 return CompletableFuture.completedFuture(new LoginResult.Refused("the user name is empty"));
-            } else if (isTooFar(backend, attempt.user())) {
-                return CompletableFuture.completedFuture(ONLY_LOOPBACK);
+            } else if (violatesLoopbackRule(backend, attempt.user())) {
+                return CompletableFuture.completedFuture(LOOPBACK_ONLY_REFUSAL);
             }
         }
         return backends.apply(backend)
                 .authenticate(attempt.user(), attempt.password(), notes)
                 .thenApply(result -> result instanceof LoginResult.Accepted accepted
-                                && isTooFar(backend, accepted.account().name().value())
-                        ? ONLY_LOOPBACK
+                                && violatesLoopbackRule(
+                                        backend, accepted.account().name().value())
+                        ? LOOPBACK_ONLY_REFUSAL
                         : result);
     }
 
     /** A directory takes other spellings of a name, too. */
-    private boolean isTooFar(String backend, String user) {
-        return !attempt.from().isLoopbackAddress()
+    private boolean violatesLoopbackRule(String backend, String user) {
+        return !attempt.clientAddress().isLoopbackAddress()
                 && (loopbackUsers.contains(user)
                         || (backend.equals(AuthBackend.LDAP)
                                 && loopbackUsers.stream()
@@ -115,39 +119,45 @@ public final class LoginChain {
                                                 .strip()::equalsIgnoreCase)));
     }
 
-    private CompletionStage<Verdict> authorize(ChainLink link, Account who) {
+    private CompletionStage<Verdict> authorize(ChainLink link, Account authnAccount) {
         AuthBackend backend = backends.apply(link.authz());
-        return step(link.authz(), false, notes -> backend.authorize(who.name().value(), attempt.password(), notes))
-                .thenCompose(second -> done(
-                        second instanceof LoginResult.Accepted accepted ? login(link, who, accepted.account()) : null));
+        return runStep(
+                        link.authz(),
+                        false,
+                        notes -> backend.authorize(authnAccount.name().value(), attempt.password(), notes))
+                .thenCompose(authzResult -> completeWith(
+                        authzResult instanceof LoginResult.Accepted accepted
+                                ? createLogin(link, authnAccount, accepted.account())
+                                : null));
     }
 
-    private Login login(ChainLink link, Account who, Account rights) {
+    private Login createLogin(ChainLink link, Account authnAccount, Account authzAccount) {
         if (link.equals(ChainLink.INTERNAL)) {
-            return new Login(who.name());
+            return new Login(authnAccount.name());
         }
-        UserDefinition internal = link.authn().equals(AuthBackend.INTERNAL)
-                ? permissions.definitions().image().user(who.name())
+        UserDefinition internalUser = link.authn().equals(AuthBackend.INTERNAL)
+                ? permissions.definitions().image().user(authnAccount.name())
                 : null;
         List<String> tags = Stream.concat(
-                        (internal == null ? who.tags() : internal.tags()).stream(), rights.tags().stream())
+                        (internalUser == null ? authnAccount.tags() : internalUser.tags()).stream(),
+                        authzAccount.tags().stream())
                 .distinct()
                 .toList();
-        long expiry = Math.min(who.expiresAtMillis(), rights.expiresAtMillis());
+        long expiry = Math.min(authnAccount.expiresAtMillis(), authzAccount.expiresAtMillis());
         return new Login(
                 link,
-                new Account(who.name(), tags, expiry, rights.state()),
-                attempt.from().getHostAddress());
+                new Account(authnAccount.name(), tags, expiry, authzAccount.state()),
+                attempt.clientAddress().getHostAddress());
     }
 
-    private CompletionStage<LoginResult> step(
+    private CompletionStage<LoginResult> runStep(
             String backend, boolean isAuthentication, Function<Consumer<String>, CompletionStage<LoginResult>> call) {
         List<String> notes = new CopyOnWriteArrayList<>();
-        return call.apply(takesNotes ? notes::add : ResilientAuthBackend.NO_NOTES)
-                .handle((answer, thrown) -> {
+        return call.apply(collectsNotes ? notes::add : ResilientAuthBackend.NO_NOTES)
+                .handle((response, thrown) -> {
                     Step step;
                     if (thrown == null) {
-                        step = new Step(backend, isAuthentication, answer, null, notes);
+                        step = new Step(backend, isAuthentication, response, null, notes);
                     } else if (Causes.unwrap(thrown) instanceof BackendUnavailableException outage) {
                         step = new Step(
                                 backend, isAuthentication, new LoginResult.Refused(outage.reason()), outage, notes);

@@ -48,22 +48,22 @@ public final class PasswordHash {
         if (hash.isEmpty() || digestName == null || password.length == 0) {
             return false;
         }
-        byte[] both;
+        byte[] saltAndDigest;
         try {
-            both = Base64.getDecoder().decode(hash);
+            saltAndDigest = Base64.getDecoder().decode(hash);
         } catch (IllegalArgumentException e) {
             return false;
         }
-        if (both.length <= SaltedHash.SALT_BYTES) {
+        if (saltAndDigest.length <= SaltedHash.SALT_BYTES) {
             return false;
         }
-        byte[] salt = Arrays.copyOf(both, SaltedHash.SALT_BYTES);
-        byte[] expected = Arrays.copyOfRange(both, SaltedHash.SALT_BYTES, both.length);
+        byte[] salt = Arrays.copyOf(saltAndDigest, SaltedHash.SALT_BYTES);
+        byte[] expected = Arrays.copyOfRange(saltAndDigest, SaltedHash.SALT_BYTES, saltAndDigest.length);
         return MessageDigest.isEqual(expected, SaltedHash.digest(digestName, salt, password));
     }
 
     /** Whether a hash in base64 is as long as those of this algorithm are. If not, no password matches it. */
-    public static boolean hasLengthOf(String algorithm, String hash) {
+    public static boolean hasValidLength(String algorithm, String hash) {
         String name = DIGESTS.get(algorithm);
         return name != null
                 && Base64.getDecoder().decode(hash).length

@@ -9,7 +9,7 @@ public enum Permission {
     READ;
 
     /** As RabbitMQ writes it. */
-    public String word() {
+    public String lowerCaseName() {
         return name().toLowerCase(Locale.ROOT);
     }
 }

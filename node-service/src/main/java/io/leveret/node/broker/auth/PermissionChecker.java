@@ -40,30 +40,30 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Topic permissions restrict the keys of topic exchanges. Permissions are not enough for an internal queue: see
- * {@link QueueKind}. A passive vhost refuses publishing and reading, even to the operator. Every method throws {@link AccessRefusedException} when a permission is missing. For a login of an external backend it may throw {@link AuthorizationPendingException}, unless these rights are {@link #waiting}.
+ * {@link QueueKind}. A passive vhost refuses publishing and reading, even to the operator. Every method throws {@link AccessRefusedException} when a permission is missing. For a login of an external backend it may throw {@link AuthorizationPendingException}, unless these rights are {@link #blocking}.
  */
 public final class PermissionChecker {
     private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
     private static final String ALTERNATE_EXCHANGE = "alternate-exchange";
 
     private static final String IMPERSONATOR = "impersonator";
-    private static final RoutingKeyChecker ANY_KEY = key -> {};
+    private static final RoutingKeyChecker ALLOW_ANY_KEY = key -> {};
 
     /** So many questions about vhosts are open at a time. */
-    private static final int VHOSTS_AT_ONCE = 16;
+    private static final int VHOST_BATCH_SIZE = 16;
 
-    private static final int AWAITED_MAX = 64;
+    private static final int MAX_AWAITED_EXCHANGES = 64;
 
     private final Permissions permissions;
     private final @Nullable Consumer<CompletionStage<Void>> waiter;
     /** Null for the operator, who may do everything. */
     private volatile @Nullable Subject subject;
     /** The unknown exchanges for which this node has caught up with the cluster. */
-    private final Set<ExchangeName> awaited = ConcurrentHashMap.newKeySet();
+    private final Set<ExchangeName> awaitedExchanges = ConcurrentHashMap.newKeySet();
 
     /** @param creator null for the operator, who may do everything */
     public PermissionChecker(Permissions permissions, @Nullable Creator creator) {
-        this(permissions, creator == null ? null : Subject.stored(permissions, creator), null);
+        this(permissions, creator == null ? null : Subject.ofCreator(permissions, creator), null);
     }
 
     private PermissionChecker(
@@ -78,13 +78,13 @@ public final class PermissionChecker {
     }
 
     /** The same rights for a thread that may block. @param waiter returns when the stage has completed */
-    public PermissionChecker waiting(Consumer<CompletionStage<Void>> waiter) {
+    public PermissionChecker blocking(Consumer<CompletionStage<Void>> waiter) {
         return new PermissionChecker(permissions, subject, waiter);
     }
 
     /** Goes on with the rights of a new token. */
-    public void renew(PermissionChecker next) {
-        subject = next.subject;
+    public void renew(PermissionChecker renewed) {
+        subject = renewed.subject;
     }
 
     /** The routing keys with which the user may publish to one exchange. */
@@ -95,75 +95,74 @@ public final class PermissionChecker {
     }
 
     /** For anything in a vhost, as a connection to it would be checked. */
-    public void enter(VhostName vhost) {
-        Subject who = subject;
-        if (who != null) {
-            check(who, AccessCheck.vhost(vhost, who.login().peerHost()));
+    public void checkVhostAccess(VhostName vhost) {
+        Subject principal = subject;
+        if (principal != null) {
+            check(principal, AccessCheck.vhost(vhost, principal.login().peerHost()));
         }
     }
 
-    /** Those of the vhosts that the user may enter. The rights must be {@link #waiting}. */
-    public List<VhostName> enterable(Collection<VhostName> vhosts) {
-        Subject who = subject;
-        if (who == null) {
+    /** Those of the vhosts that the user may enter. The rights must be {@link #blocking}. */
+    public List<VhostName> accessibleVhosts(Collection<VhostName> vhosts) {
+        Subject principal = subject;
+        if (principal == null) {
             return List.copyOf(vhosts);
         }
-        List<AccessCheck> questions = vhosts.stream()
-                .map(each -> AccessCheck.vhost(each, who.login().peerHost()))
+        List<AccessCheck> checks = vhosts.stream()
+                .map(vhost -> AccessCheck.vhost(vhost, principal.login().peerHost()))
                 .toList();
-        List<VhostName> own = new ArrayList<>();
-        for (int i = 0; i < questions.size(); i++) {
-            if (i % VHOSTS_AT_ONCE == 0) {
-                questions
-                        .subList(i, Math.min(i + VHOSTS_AT_ONCE, questions.size()))
-                        .forEach(who::askAhead);
+        List<VhostName> accessible = new ArrayList<>();
+        for (int i = 0; i < checks.size(); i++) {
+            if (i % VHOST_BATCH_SIZE == 0) {
+                checks.subList(i, Math.min(i + VHOST_BATCH_SIZE, checks.size())).forEach(principal::prefetch);
             }
-            if (allows(questions.get(i))) {
-                own.add(questions.get(i).vhost());
+            if (allows(checks.get(i))) {
+                accessible.add(checks.get(i).vhost());
             }
         }
-        return own;
+        return accessible;
     }
 
     /** None for the operator. */
     public List<String> tags() {
-        Subject who = subject;
-        if (who == null) {
+        Subject principal = subject;
+        if (principal == null) {
             return List.of();
         }
-        Login login = who.login();
-        UserDefinition internal = login.hasInternalRights() ? image().user(login.user()) : null;
-        if (internal == null) {
-            return login.hasInternalRights() ? List.of() : login.account().tags();
+        Login login = principal.login();
+        UserDefinition internalUser = login.hasInternalPermissions() ? image().user(login.user()) : null;
+        if (internalUser == null) {
+            return login.hasInternalPermissions() ? List.of() : login.account().tags();
         }
         return login.isInternal()
-                ? internal.tags()
-                : Stream.concat(login.account().tags().stream(), internal.tags().stream())
+                ? internalUser.tags()
+                : Stream.concat(login.account().tags().stream(), internalUser.tags().stream())
                         .distinct()
                         .toList();
     }
 
-    /** For what takes the tag administrator. @param what follows "access to" in the refusal */
-    public void administer(String what) {
-        Subject who = subject;
-        if (who != null && (who.isExpired().getAsBoolean() || !tags().contains(UserDefinition.ADMINISTRATOR))) {
-            throw refusal(who, what + ", which is for administrators,", null);
+    /** For what takes the tag administrator. @param resource follows "access to" in the refusal */
+    public void checkAdministrator(String resource) {
+        Subject principal = subject;
+        if (principal != null
+                && (principal.isExpired().getAsBoolean() || !tags().contains(UserDefinition.ADMINISTRATOR))) {
+            throw refusal(principal, resource + ", which is for administrators,", null);
         }
     }
 
     /** The only {@code user_id} that the user's own messages may have; null if they may have any. */
-    public @Nullable String onlyUserId() {
-        Subject who = subject;
-        return who == null || tags().contains(IMPERSONATOR)
+    public @Nullable String requiredUserId() {
+        Subject principal = subject;
+        return principal == null || tags().contains(IMPERSONATOR)
                 ? null
-                : who.login().user().value();
+                : principal.login().user().value();
     }
 
     /** For making the broker publish messages that have this {@code user_id}. */
-    public void publishAs(String userId) {
-        String only = onlyUserId();
-        if (only != null && !only.equals(userId)) {
-            administer("the user_id '" + userId + "'");
+    public void checkUserId(String userId) {
+        String requiredId = requiredUserId();
+        if (requiredId != null && !requiredId.equals(userId)) {
+            checkAdministrator("the user_id '" + userId + "'");
         }
     }
 
@@ -173,28 +172,28 @@ public final class PermissionChecker {
      * @return why the user may not create the queue with these arguments, or null. If the queue exists already, the
      *     declaration changes nothing and is allowed all the same.
      */
-    public @Nullable AccessRefusedException declareQueue(
+    public @Nullable AccessRefusedException checkDeclareQueue(
             QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
         QueueName declared = new QueueName(queue.vhost(), withoutLineBreaks(queue.value()));
         check(Permission.CONFIGURE, declared);
-        return arguments.get(DEAD_LETTER_EXCHANGE) instanceof String other
-                ? missing(queue.vhost(), other, () -> check(Permission.READ, declared))
+        return arguments.get(DEAD_LETTER_EXCHANGE) instanceof String linkedExchange
+                ? checkLinkedExchange(queue.vhost(), linkedExchange, () -> check(Permission.READ, declared))
                 : null;
     }
 
-    /** Checks a declaration of an exchange. @return as for {@link #declareQueue} */
-    public @Nullable AccessRefusedException declareExchange(
+    /** Checks a declaration of an exchange. @return as for {@link #checkDeclareQueue} */
+    public @Nullable AccessRefusedException checkDeclareExchange(
             ExchangeName exchange, Map<String, ? extends @Nullable Object> arguments) {
         ExchangeName declared = new ExchangeName(exchange.vhost(), withoutLineBreaks(exchange.value()));
         check(Permission.CONFIGURE, declared);
-        return arguments.get(ALTERNATE_EXCHANGE) instanceof String other
-                ? missing(exchange.vhost(), other, () -> check(Permission.READ, declared))
+        return arguments.get(ALTERNATE_EXCHANGE) instanceof String linkedExchange
+                ? checkLinkedExchange(exchange.vhost(), linkedExchange, () -> check(Permission.READ, declared))
                 : null;
     }
 
-    private @Nullable AccessRefusedException missing(VhostName vhost, String target, Runnable onSource) {
+    private @Nullable AccessRefusedException checkLinkedExchange(VhostName vhost, String target, Runnable sourceCheck) {
         try {
-            onSource.run();
+            sourceCheck.run();
             if (ShortString.fits(target)) { // a declaration with any other name is refused for that
                 check(Permission.WRITE, new ExchangeName(vhost, target));
             }
@@ -204,22 +203,22 @@ public final class PermissionChecker {
         }
     }
 
-    public void deleteQueue(QueueName queue) {
+    public void checkDeleteQueue(QueueName queue) {
         check(Permission.CONFIGURE, queue);
     }
 
-    public void deleteExchange(ExchangeName exchange) {
+    public void checkDeleteExchange(ExchangeName exchange) {
         check(Permission.CONFIGURE, exchange);
     }
 
     /** For consuming, getting and purging. */
-    public void readQueue(QueueName queue) {
-        lookIntoQueue(queue);
+    public void checkReadQueue(QueueName queue) {
+        checkBrowseQueue(queue);
         refuseIfPassive(queue.vhost());
     }
 
     /** For seeing messages without taking them. */
-    public void lookIntoQueue(QueueName queue) {
+    public void checkBrowseQueue(QueueName queue) {
         check(Permission.READ, queue);
     }
 
@@ -230,145 +229,153 @@ public final class PermissionChecker {
     }
 
     /** For taking messages of an exchange, by bindings that are checked on their own. */
-    public void readExchange(ExchangeName source) {
+    public void checkReadExchange(ExchangeName source) {
         check(Permission.READ, source);
     }
 
     /** For taking the messages of an exchange, as a binding with this key would. */
-    public void readExchange(ExchangeName source, String bindingKey) {
+    public void checkReadExchange(ExchangeName source, String bindingKey) {
         check(Permission.READ, source);
         checkTopic(Permission.READ, source, bindingKey);
     }
 
     /** For binding a queue, and for removing the binding. */
-    public void bind(QueueName destination, ExchangeName source, String bindingKey) {
+    public void checkBind(QueueName destination, ExchangeName source, String bindingKey) {
         check(Permission.WRITE, destination);
-        readExchange(source, bindingKey);
+        checkReadExchange(source, bindingKey);
     }
 
     /** For binding an exchange, and for removing the binding. */
-    public void bind(ExchangeName destination, ExchangeName source, String bindingKey) {
+    public void checkBind(ExchangeName destination, ExchangeName source, String bindingKey) {
         check(Permission.WRITE, destination);
-        readExchange(source, bindingKey);
+        checkReadExchange(source, bindingKey);
     }
 
     /** Checks that the user may publish to the exchange at all. The result then checks the key of each message. */
-    public RoutingKeyChecker publish(ExchangeName exchange) {
+    public RoutingKeyChecker checkPublish(ExchangeName exchange) {
         check(Permission.WRITE, exchange);
         refuseIfPassive(exchange.vhost());
-        return hasTopics(exchange) ? key -> checkTopic(Permission.WRITE, exchange, key) : ANY_KEY;
+        return needsTopicCheck(exchange) ? key -> checkTopic(Permission.WRITE, exchange, key) : ALLOW_ANY_KEY;
     }
 
     private void checkTopic(Permission permission, ExchangeName exchange, String key) {
-        Subject who = subject;
-        if (who == null || !hasTopics(exchange)) {
+        Subject principal = subject;
+        if (principal == null || !needsTopicCheck(exchange)) {
             return;
         }
-        AccessCheck question = AccessCheck.topic(exchange.vhost(), exchange.value(), permission, key);
-        if (who.asked() != null
+        AccessCheck accessCheck = AccessCheck.topic(exchange.vhost(), exchange.value(), permission, key);
+        if (principal.decisionCache() != null
                 && image().exchange(exchange) == null
-                && awaited.size() < AWAITED_MAX
-                && awaited.add(exchange)) {
+                && awaitedExchanges.size() < MAX_AWAITED_EXCHANGES
+                && awaitedExchanges.add(exchange)) {
             // Another node may have declared it just now, with a type that has no topics.
             await(new AuthorizationPendingException(
-                    permissions.definitions().upToDate().<Void>handle((image, thrown) -> null)));
+                    permissions.definitions().fetchLatest().<Void>handle((image, thrown) -> null)));
             checkTopic(permission, exchange, key);
         } else {
-            check(who, question);
+            check(principal, accessCheck);
         }
     }
 
     /** Whether keys are checked at this exchange. One that this node does not know yet may be a topic exchange. */
-    private boolean hasTopics(ExchangeName exchange) {
-        Subject who = subject;
-        if (who == null || exchange.value().isEmpty()) {
+    private boolean needsTopicCheck(ExchangeName exchange) {
+        Subject principal = subject;
+        if (principal == null || exchange.value().isEmpty()) {
             return false;
         }
         DefinitionsImage image = image();
-        Login login = who.login();
-        if (login.hasInternalRights()
+        Login login = principal.login();
+        if (login.hasInternalPermissions()
                 && image.topicPermission(login.user(), exchange.vhost(), exchange.value()) == null) {
             return false;
         }
-        ExchangeDefinition known = image.exchange(exchange);
-        return known == null || known.type().equals("topic");
+        ExchangeDefinition definition = image.exchange(exchange);
+        return definition == null || definition.type().equals("topic");
     }
 
     private void check(Permission permission, QueueName queue) {
-        Subject who = subject;
-        if (who == null) {
+        Subject principal = subject;
+        if (principal == null) {
             return;
         }
         // To write is to bind or unbind. The vhost refuses a new binding, and an old one must be removable.
         if (permission != Permission.WRITE) {
             QueueKind kind = QueueKind.of(queue);
             if (kind == QueueKind.DELAY) {
-                throw refusal(who, "internal queue " + queue, null);
+                throw refusal(principal, "internal queue " + queue, null);
             } else if (kind == QueueKind.STANDBY) {
-                administer("internal queue " + queue);
+                checkAdministrator("internal queue " + queue);
             }
         }
-        check(who, AccessCheck.resource(AccessCheck.Kind.QUEUE, queue.vhost(), queue.value(), permission));
+        check(principal, AccessCheck.resource(AccessCheck.Kind.QUEUE, queue.vhost(), queue.value(), permission));
     }
 
     private void check(Permission permission, ExchangeName exchange) {
-        Subject who = subject;
-        if (who != null) {
-            check(who, AccessCheck.resource(AccessCheck.Kind.EXCHANGE, exchange.vhost(), exchange.value(), permission));
+        Subject principal = subject;
+        if (principal != null) {
+            check(
+                    principal,
+                    AccessCheck.resource(AccessCheck.Kind.EXCHANGE, exchange.vhost(), exchange.value(), permission));
         }
     }
 
-    private void check(Subject who, AccessCheck question) {
-        if (!allows(question)) {
-            boolean isMissing = question.kind() == AccessCheck.Kind.TOPIC
-                    && !who.login().isInternal()
-                    && image().exchange(new ExchangeName(question.vhost(), question.name())) == null;
+    private void check(Subject principal, AccessCheck accessCheck) {
+        if (!allows(accessCheck)) {
+            boolean isExchangeMissing = accessCheck.kind() == AccessCheck.Kind.TOPIC
+                    && !principal.login().isInternal()
+                    && image().exchange(new ExchangeName(accessCheck.vhost(), accessCheck.name())) == null;
             throw refusal(
-                    who,
-                    question.shown(),
-                    isMissing ? "the exchange does not exist" : who.rights().missing(question));
+                    principal,
+                    accessCheck.describe(),
+                    isExchangeMissing
+                            ? "the exchange does not exist"
+                            : principal.authorizer().refusalHint(accessCheck));
         }
     }
 
     /** The backend's answer, without the rules for internal queues and passive vhosts. It throws only for an outage. */
-    public boolean allows(AccessCheck question) {
+    public boolean allows(AccessCheck accessCheck) {
         while (true) {
-            Subject who = subject;
-            if (who == null || who.isExpired().getAsBoolean()) {
-                return who == null;
+            Subject principal = subject;
+            if (principal == null || principal.isExpired().getAsBoolean()) {
+                return principal == null;
             }
             try {
-                return who.allows(question);
+                return principal.allows(accessCheck);
             } catch (AuthorizationPendingException pending) {
                 await(pending);
             } catch (BackendUnavailableException outage) {
-                throw new AccessRefusedException(question.shown(), who.login().user(), outage.getMessage(), outage);
+                throw new AccessRefusedException(
+                        accessCheck.describe(), principal.login().user(), outage.getMessage(), outage);
             }
         }
     }
 
     /** Whether {@link #scopesIn} gives all rights, as for a token. */
     public boolean hasOnlyScopes() {
-        Subject who = subject;
-        return who != null && who.login().link().authz().equals(AuthBackend.OAUTH2);
+        Subject principal = subject;
+        return principal != null && principal.login().link().authz().equals(AuthBackend.OAUTH2);
     }
 
     /** See {@link Authorizer#scopesIn}. */
     public List<Scope> scopesIn(VhostName vhost) {
-        Subject who = subject;
-        return who == null ? List.of() : who.rights().scopesIn(vhost);
+        Subject principal = subject;
+        return principal == null ? List.of() : principal.authorizer().scopesIn(vhost);
     }
 
     private void await(AuthorizationPendingException pending) {
         if (waiter == null) {
             throw pending;
         }
-        waiter.accept(pending.answered());
+        waiter.accept(pending.completion());
     }
 
-    private static AccessRefusedException refusal(Subject who, String what, @Nullable String reason) {
+    private static AccessRefusedException refusal(Subject principal, String resource, @Nullable String reason) {
         return new AccessRefusedException(
-                what, who.login().user(), who.isExpired().getAsBoolean() ? "the token has expired" : reason, null);
+                resource,
+                principal.login().user(),
+                principal.isExpired().getAsBoolean() ? "the token has expired" : reason,
+                null);
     }
 
     private DefinitionsImage image() {

@@ -18,36 +18,39 @@ import org.jspecify.annotations.Nullable;
  * empty name. Answers are remembered with the permission record, which is replaced when it changes.
  */
 public final class Permissions {
-    private static final String CONNECTIONS = "max-connections";
-    private static final String CHANNELS = "max-channels";
+    private static final String CONNECTION_LIMIT_KEY = "max-connections";
+    private static final String CHANNEL_LIMIT_KEY = "max-channels";
     /** The number of permission records in the cache. When it is reached, the cache is cleared. */
-    private static final int RULES_MAX = 10_000;
+    private static final int MAX_CACHED_PERMISSIONS = 10_000;
     /** The number of names in the cache, for all users together. When it is reached, the cache is cleared. */
-    private static final int ANSWERS_MAX = 50_000;
+    private static final int MAX_CACHED_DECISIONS = 50_000;
 
     private final Definitions definitions;
-    private final Map<PermissionDefinition, CompiledPermission> rules = new ConcurrentHashMap<>();
-    private final Map<TopicPermissionDefinition, CompiledTopicPermission> topicRules = new ConcurrentHashMap<>();
-    private final AtomicInteger answerCount = new AtomicInteger();
+    private final Map<PermissionDefinition, CompiledPermission> permissionCache = new ConcurrentHashMap<>();
+    private final Map<TopicPermissionDefinition, CompiledTopicPermission> topicPermissionCache =
+            new ConcurrentHashMap<>();
+    private final AtomicInteger decisionCount = new AtomicInteger();
 
     public Permissions(Definitions definitions) {
         this.definitions = definitions;
         definitions.addListener((delta, image) -> {
             if (delta.isReload() || !delta.access().isEmpty()) {
-                forget();
+                clearCaches();
             }
         });
     }
 
-    private void forget() {
-        rules.clear();
-        topicRules.clear();
-        answerCount.set(0);
+    private void clearCaches() {
+        permissionCache.clear();
+        topicPermissionCache.clear();
+        decisionCount.set(0);
     }
 
     /** The number of answers in the cache. */
-    int remembered() {
-        return rules.values().stream().mapToInt(each -> each.answers.size()).sum();
+    int cachedDecisionCount() {
+        return permissionCache.values().stream()
+                .mapToInt(permission -> permission.decisions.size())
+                .sum();
     }
 
     Definitions definitions() {
@@ -55,38 +58,35 @@ public final class Permissions {
     }
 
     /** What an internal user may do, now and after each change. */
-    Authorizer rights(UserName user) {
-        return question -> switch (question.kind()) {
-            case VHOST -> mayEnter(user, question.vhost());
-            case QUEUE, EXCHANGE -> allows(user, question.vhost(), question.permission(), question.name());
+    Authorizer authorizerFor(UserName user) {
+        return check -> switch (check.kind()) {
+            case VHOST -> hasVhostAccess(user, check.vhost());
+            case QUEUE, EXCHANGE -> allows(user, check.vhost(), check.permission(), check.name());
             case TOPIC ->
                 allowsTopic(
-                        user,
-                        question.permission(),
-                        new ExchangeName(question.vhost(), question.name()),
-                        question.routingKey());
+                        user, check.permission(), new ExchangeName(check.vhost(), check.name()), check.routingKey());
         };
     }
 
     /** Whether the user has any permission record for the vhost. */
-    public boolean mayEnter(UserName user, VhostName vhost) {
+    public boolean hasVhostAccess(UserName user, VhostName vhost) {
         return definitions.image().permission(user, vhost) != null;
     }
 
     /** The number of connections that a user may have at a time; negative: no limit. */
-    public long connectionsMax(UserName user) {
-        return limit(definitions.image().userLimits(user), CONNECTIONS);
+    public long maxConnections(UserName user) {
+        return limit(definitions.image().userLimits(user), CONNECTION_LIMIT_KEY);
     }
 
     /** The number of channels that a user may have at a time, over all connections; negative: no limit. */
-    public long channelsMax(UserName user) {
-        return limit(definitions.image().userLimits(user), CHANNELS);
+    public long maxChannels(UserName user) {
+        return limit(definitions.image().userLimits(user), CHANNEL_LIMIT_KEY);
     }
 
     /** The number of connections that a vhost may have at a time; negative: no limit. */
-    public long connectionsMax(VhostName vhost) {
+    public long maxConnections(VhostName vhost) {
         ParameterDefinition limits = definitions.image().parameter(vhost, "vhost-limits", "limits");
-        return limits != null && limits.value() instanceof Map<?, ?> map ? limit(map, CONNECTIONS) : -1;
+        return limits != null && limits.value() instanceof Map<?, ?> map ? limit(map, CONNECTION_LIMIT_KEY) : -1;
     }
 
     private static long limit(Map<?, ?> limits, String name) {
@@ -102,14 +102,14 @@ public final class Permissions {
         if (topic == null || permission == Permission.CONFIGURE) {
             return true;
         }
-        CompiledTopicPermission known = topicRules.get(topic);
-        if (known == null) {
-            if (topicRules.size() >= RULES_MAX) {
-                topicRules.clear();
+        CompiledTopicPermission compiled = topicPermissionCache.get(topic);
+        if (compiled == null) {
+            if (topicPermissionCache.size() >= MAX_CACHED_PERMISSIONS) {
+                topicPermissionCache.clear();
             }
-            known = topicRules.computeIfAbsent(topic, CompiledTopicPermission::new);
+            compiled = topicPermissionCache.computeIfAbsent(topic, CompiledTopicPermission::new);
         }
-        return matches(permission == Permission.WRITE ? known.write() : known.read(), routingKey);
+        return matches(permission == Permission.WRITE ? compiled.write() : compiled.read(), routingKey);
     }
 
     private boolean allows(UserName user, VhostName vhost, Permission permission, String name) {
@@ -117,14 +117,14 @@ public final class Permissions {
         if (definition == null) {
             return false;
         }
-        CompiledPermission known = rules.get(definition);
-        if (known == null) {
-            if (rules.size() >= RULES_MAX) {
-                rules.clear();
+        CompiledPermission compiled = permissionCache.get(definition);
+        if (compiled == null) {
+            if (permissionCache.size() >= MAX_CACHED_PERMISSIONS) {
+                permissionCache.clear();
             }
-            known = rules.computeIfAbsent(definition, CompiledPermission::new);
+            compiled = permissionCache.computeIfAbsent(definition, CompiledPermission::new);
         }
-        return known.allow(permission, name);
+        return compiled.allows(permission, name);
     }
 
     private static @Nullable BoundedPattern compile(String pattern) {
@@ -143,7 +143,7 @@ public final class Permissions {
     /** A permission record with compiled patterns and a cache. */
     private final class CompiledPermission {
         private final @Nullable BoundedPattern[] patterns;
-        private final Map<DecisionKey, Boolean> answers = new ConcurrentHashMap<>();
+        private final Map<DecisionKey, Boolean> decisions = new ConcurrentHashMap<>();
 
         CompiledPermission(PermissionDefinition definition) {
             patterns = new BoundedPattern[] {
@@ -151,17 +151,17 @@ public final class Permissions {
             };
         }
 
-        boolean allow(Permission permission, String name) {
-            DecisionKey asked = new DecisionKey(permission, name);
-            Boolean answer = answers.get(asked);
-            if (answer == null) {
-                answer = matches(patterns[permission.ordinal()], name);
-                answers.put(asked, answer);
-                if (answerCount.incrementAndGet() > ANSWERS_MAX) {
-                    forget();
+        boolean allows(Permission permission, String name) {
+            DecisionKey key = new DecisionKey(permission, name);
+            Boolean decision = decisions.get(key);
+            if (decision == null) {
+                decision = matches(patterns[permission.ordinal()], name);
+                decisions.put(key, decision);
+                if (decisionCount.incrementAndGet() > MAX_CACHED_DECISIONS) {
+                    clearCaches();
                 }
             }
-            return answer;
+            return decision;
         }
     }
 
@@ -169,10 +169,10 @@ public final class Permissions {
     private record CompiledTopicPermission(
             @Nullable BoundedPattern write, @Nullable BoundedPattern read) {
         CompiledTopicPermission(TopicPermissionDefinition topic) {
-            this(compiled(topic, topic.write()), compiled(topic, topic.read()));
+            this(expandAndCompile(topic, topic.write()), expandAndCompile(topic, topic.read()));
         }
 
-        private static @Nullable BoundedPattern compiled(TopicPermissionDefinition topic, String pattern) {
+        private static @Nullable BoundedPattern expandAndCompile(TopicPermissionDefinition topic, String pattern) {
             return compile(TopicPattern.expand(pattern, topic.user(), topic.vhost()));
         }
     }

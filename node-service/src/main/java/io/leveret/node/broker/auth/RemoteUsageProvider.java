@@ -12,11 +12,11 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface RemoteUsageProvider {
     /** For a cluster with one node. */
-    RemoteUsageProvider NOWHERE = (user, vhost) -> CompletableFuture.completedFuture(Usage.NONE);
+    RemoteUsageProvider NO_OTHER_NODES = (user, vhost) -> CompletableFuture.completedFuture(Usage.NONE);
 
     /**
      * Returns the sum over all other nodes that answer. It includes everything that was open before this call. Any
      * thread. The stage never fails, and completes within seconds.
      */
-    CompletionStage<Usage> ask(UserName user, VhostName vhost);
+    CompletionStage<Usage> query(UserName user, VhostName vhost);
 }

@@ -13,62 +13,62 @@ import java.util.function.Supplier;
 
 /**
  * Lets equal requests to a backend share one, and caches their answers. Failures are never cached. Any thread. Bound:
- * {@link #CACHED_MAX} answers; each backend limits its open requests.
+ * {@link #MAX_CACHE_ENTRIES} answers; each backend limits its open requests.
  */
 final class RequestCoalescer<K, V> {
-    private static final int CACHED_MAX = 20_000;
+    private static final int MAX_CACHE_ENTRIES = 20_000;
 
-    private final long cacheNanos;
-    private final Predicate<V> isCached;
+    private final long ttlNanos;
+    private final Predicate<V> isCacheable;
     private final NodeClock clock;
-    private final Map<K, CompletableFuture<V>> open = new HashMap<>();
+    private final Map<K, CompletableFuture<V>> inFlight = new HashMap<>();
     /** The oldest comes first, and all live equally long. */
     private final Map<K, CacheEntry<V>> cache = new LinkedHashMap<>();
 
-    private record CacheEntry<V>(V answer, long sinceNanos) {}
+    private record CacheEntry<V>(V response, long cachedAtNanos) {}
 
     /** @param cacheTime zero for no cache */
-    RequestCoalescer(Duration cacheTime, Predicate<V> isCached, NodeClock clock) {
-        this.cacheNanos = cacheTime.toNanos();
-        this.isCached = isCached;
+    RequestCoalescer(Duration cacheTime, Predicate<V> isCacheable, NodeClock clock) {
+        this.ttlNanos = cacheTime.toNanos();
+        this.isCacheable = isCacheable;
         this.clock = clock;
     }
 
     /** @param request must not throw */
     CompletionStage<V> get(K key, Supplier<CompletionStage<V>> request) {
-        CompletableFuture<V> own = new CompletableFuture<>();
+        CompletableFuture<V> future = new CompletableFuture<>();
         synchronized (this) {
-            forgetOld();
-            CacheEntry<V> cached = cache.get(key);
-            if (cached != null) {
-                return CompletableFuture.completedFuture(cached.answer());
+            evictExpired();
+            CacheEntry<V> cacheEntry = cache.get(key);
+            if (cacheEntry != null) {
+                return CompletableFuture.completedFuture(cacheEntry.response());
             }
-            CompletableFuture<V> other = open.putIfAbsent(key, own);
-            if (other != null) {
-                return other;
+            CompletableFuture<V> existing = inFlight.putIfAbsent(key, future);
+            if (existing != null) {
+                return existing;
             }
         }
-        request.get().whenComplete((answer, thrown) -> {
+        request.get().whenComplete((response, thrown) -> {
             synchronized (this) {
-                open.remove(key);
-                if (thrown == null && cacheNanos > 0 && isCached.test(answer)) {
-                    cache.put(key, new CacheEntry<>(answer, clock.nanoTime()));
+                inFlight.remove(key);
+                if (thrown == null && ttlNanos > 0 && isCacheable.test(response)) {
+                    cache.put(key, new CacheEntry<>(response, clock.nanoTime()));
                 }
             }
             if (thrown == null) {
-                own.complete(answer);
+                future.complete(response);
             } else {
-                own.completeExceptionally(thrown);
+                future.completeExceptionally(thrown);
             }
         });
-        return own;
+        return future;
     }
 
-    synchronized void forgetOld() {
+    synchronized void evictExpired() {
         long now = clock.nanoTime();
         Iterator<CacheEntry<V>> oldestFirst = cache.values().iterator();
         while (oldestFirst.hasNext()
-                && (now - oldestFirst.next().sinceNanos() >= cacheNanos || cache.size() > CACHED_MAX)) {
+                && (now - oldestFirst.next().cachedAtNanos() >= ttlNanos || cache.size() > MAX_CACHE_ENTRIES)) {
             oldestFirst.remove();
         }
     }

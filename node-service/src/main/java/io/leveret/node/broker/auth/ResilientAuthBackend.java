@@ -28,28 +28,28 @@ public final class ResilientAuthBackend implements AuthBackend {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResilientAuthBackend.class);
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** How long a failed request counts against the health, unless a later one succeeds. */
-    private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long UNHEALTHY_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final AuthBackend backend;
     private final NodeClock clock;
     private final SerialExecutor timer;
     private final RequestCoalescer<LoginKey, LoginResult> logins;
-    private final RequestCoalescer<AccessCheckKey, Boolean> questions;
+    private final RequestCoalescer<AccessCheckKey, Boolean> accessChecks;
     private final RequestCoalescer<String, Boolean> probes;
     private final LongAdder requests = new LongAdder();
     private final LongAdder failures = new LongAdder();
 
     private volatile @Nullable BackendUnavailableException outage;
     private volatile @Nullable Failure lastFailure;
-    private volatile long probedAtNanos;
+    private volatile long lastProbeNanos;
     private volatile boolean isProbeSlow;
     private volatile boolean isClosed;
 
     private record LoginKey(boolean isAuthentication, String userDigest, String passwordDigest) {}
 
-    private record AccessCheckKey(Account account, AccessCheck question) {}
+    private record AccessCheckKey(Account account, AccessCheck check) {}
 
     private record Failure(String reason, long atNanos) {}
 
@@ -57,12 +57,12 @@ public final class ResilientAuthBackend implements AuthBackend {
         this.backend = backend;
         this.clock = clock;
         this.timer = timer;
-        Duration time = settings.cached().contains(backend.name()) && !backend.worksOffline()
+        Duration cacheTime = settings.cached().contains(backend.name()) && !backend.worksOffline()
                 ? settings.cacheTime()
                 : Duration.ZERO;
         logins = new RequestCoalescer<>(
-                time, result -> result instanceof LoginResult.Accepted || settings.cachesRefusals(), clock);
-        questions = new RequestCoalescer<>(time, isAllowed -> isAllowed || settings.cachesRefusals(), clock);
+                cacheTime, result -> result instanceof LoginResult.Accepted || settings.cachesRefusals(), clock);
+        accessChecks = new RequestCoalescer<>(cacheTime, isAllowed -> isAllowed || settings.cachesRefusals(), clock);
         probes = new RequestCoalescer<>(Duration.ZERO, isUp -> false, clock);
     }
 
@@ -73,11 +73,11 @@ public final class ResilientAuthBackend implements AuthBackend {
 
     private void tick() {
         if (!isClosed) {
-            if (outage != null || clock.nanoTime() - probedAtNanos >= PROBE_NANOS) {
+            if (outage != null || clock.nanoTime() - lastProbeNanos >= PROBE_INTERVAL_NANOS) {
                 probe();
             }
-            logins.forgetOld(); // an account may hold a password
-            questions.forgetOld();
+            logins.evictExpired(); // an account may hold a password
+            accessChecks.evictExpired();
             timer.schedule(this::tick, TICK_NANOS);
         }
     }
@@ -116,72 +116,77 @@ public final class ResilientAuthBackend implements AuthBackend {
     }
 
     @Override
-    public Authorizer rights(Account account) {
-        return backend.rights(account);
+    public Authorizer authorizerFor(Account account) {
+        return backend.authorizerFor(account);
     }
 
-    /** @param rights those of the account */
-    CompletionStage<Boolean> ask(Account account, Authorizer rights, AccessCheck question, Consumer<String> notes) {
-        AccessCheck asked = question.kind() == AccessCheck.Kind.VHOST && !backend.usesPeerHost()
-                ? AccessCheck.vhost(question.vhost(), "")
-                : question;
-        return request(questions, new AccessCheckKey(account, asked), notes, () -> rights.ask(asked, notes));
+    /** @param authorizer those of the account */
+    CompletionStage<Boolean> checkAccess(
+            Account account, Authorizer authorizer, AccessCheck check, Consumer<String> notes) {
+        AccessCheck normalized = check.kind() == AccessCheck.Kind.VHOST && !backend.usesPeerHost()
+                ? AccessCheck.vhost(check.vhost(), "")
+                : check;
+        return request(
+                accessChecks,
+                new AccessCheckKey(account, normalized),
+                notes,
+                () -> authorizer.checkRemotely(normalized, notes));
     }
 
     private <K, V> CompletionStage<V> request(
-            RequestCoalescer<K, V> shared, K key, Consumer<String> notes, Supplier<CompletionStage<V>> call) {
+            RequestCoalescer<K, V> coalescer, K key, Consumer<String> notes, Supplier<CompletionStage<V>> call) {
         if (!NO_NOTES.equals(notes)) {
-            return timed(call);
+            return withTimeout(call);
         }
-        return shared.get(key, () -> {
-            BackendUnavailableException down = backend.worksOffline() || !isProbeSlow ? null : outage;
+        return coalescer.get(key, () -> {
+            BackendUnavailableException currentOutage = backend.worksOffline() || !isProbeSlow ? null : outage;
             requests.increment();
-            return (down == null ? timed(call) : CompletableFuture.<V>failedFuture(down))
-                    .whenComplete((answer, thrown) -> {
+            return (currentOutage == null ? withTimeout(call) : CompletableFuture.<V>failedFuture(currentOutage))
+                    .whenComplete((response, thrown) -> {
                         if (thrown != null) {
                             failures.increment();
                         }
-                        if (down == null) {
-                            noteResult(thrown);
+                        if (currentOutage == null) {
+                            recordResult(thrown);
                         }
                     });
         });
     }
 
-    private void noteResult(@Nullable Throwable thrown) {
-        Failure before = lastFailure;
-        lastFailure = thrown == null ? null : new Failure(unavailable(thrown).reason(), clock.nanoTime());
-        if (thrown != null && (before == null || clock.nanoTime() - probedAtNanos >= TICK_NANOS)) {
+    private void recordResult(@Nullable Throwable thrown) {
+        Failure previous = lastFailure;
+        lastFailure = thrown == null ? null : new Failure(toUnavailable(thrown).reason(), clock.nanoTime());
+        if (thrown != null && (previous == null || clock.nanoTime() - lastProbeNanos >= TICK_NANOS)) {
             probe();
         }
     }
 
-    /** Never fails: the result is in {@link #fault}. */
+    /** Never fails: the result is in {@link #failureReason}. */
     @Override
     public CompletionStage<Void> probe() {
         return probes.get("", () -> {
-                    probedAtNanos = clock.nanoTime();
-                    return timed(backend::probe).handle((nothing, thrown) -> probed(thrown));
+                    lastProbeNanos = clock.nanoTime();
+                    return withTimeout(backend::probe).handle((ignored, thrown) -> onProbeCompleted(thrown));
                 })
                 .thenAccept(isUp -> {});
     }
 
-    private boolean probed(@Nullable Throwable thrown) {
-        BackendUnavailableException before = outage;
-        BackendUnavailableException now = thrown == null ? null : unavailable(thrown);
-        if (before != null && now == null) {
+    private boolean onProbeCompleted(@Nullable Throwable thrown) {
+        BackendUnavailableException previous = outage;
+        BackendUnavailableException newOutage = thrown == null ? null : toUnavailable(thrown);
+        if (previous != null && newOutage == null) {
             lastFailure = null;
             LOG.info("the authentication backend '{}' is available again", name());
-        } else if (before == null && now != null && !isClosed) {
-            LOG.warn("{}", now.getMessage());
+        } else if (previous == null && newOutage != null && !isClosed) {
+            LOG.warn("{}", newOutage.getMessage());
         }
-        isProbeSlow = clock.nanoTime() - probedAtNanos >= TICK_NANOS / 2;
-        outage = now;
-        return now == null;
+        isProbeSlow = clock.nanoTime() - lastProbeNanos >= TICK_NANOS / 2;
+        outage = newOutage;
+        return newOutage == null;
     }
 
     /** The stage fails only with {@link BackendUnavailableException}, and in time. */
-    private <V extends @Nullable Object> CompletionStage<V> timed(Supplier<CompletionStage<V>> call) {
+    private <V extends @Nullable Object> CompletionStage<V> withTimeout(Supplier<CompletionStage<V>> call) {
         CompletableFuture<V> result = new CompletableFuture<>();
         Duration timeout = backend.timeout();
         // The backend's own timeout comes first, because its reason names the server.
@@ -189,22 +194,22 @@ public final class ResilientAuthBackend implements AuthBackend {
                 () -> result.completeExceptionally(
                         new BackendUnavailableException(name(), Causes.timedOut("request", timeout))),
                 timeout.toNanos() + TICK_NANOS / 4);
-        CompletableFuture.allOf().thenCompose(nothing -> call.get()).whenComplete((answer, thrown) -> {
+        CompletableFuture.allOf().thenCompose(ignored -> call.get()).whenComplete((response, thrown) -> {
             deadline.cancel();
             if (thrown == null) {
-                result.complete(answer);
+                result.complete(response);
             } else {
-                result.completeExceptionally(unavailable(thrown));
+                result.completeExceptionally(toUnavailable(thrown));
             }
         });
         return result;
     }
 
     /** The message of an unexpected exception may quote a secret, so only its class and place are shown. */
-    private BackendUnavailableException unavailable(Throwable thrown) {
+    private BackendUnavailableException toUnavailable(Throwable thrown) {
         Throwable cause = Causes.unwrap(thrown);
-        if (cause instanceof BackendUnavailableException known) {
-            return known;
+        if (cause instanceof BackendUnavailableException unavailable) {
+            return unavailable;
         }
         StackTraceElement[] trace = cause.getStackTrace();
         return new BackendUnavailableException(
@@ -212,24 +217,24 @@ public final class ResilientAuthBackend implements AuthBackend {
     }
 
     /** Why the last probe or the last request has failed; null if the backend is healthy. */
-    public @Nullable String fault() {
-        BackendUnavailableException down = outage;
-        Failure last = lastFailure;
-        if (down != null) {
-            return down.reason();
+    public @Nullable String failureReason() {
+        BackendUnavailableException currentOutage = outage;
+        Failure failure = lastFailure;
+        if (currentOutage != null) {
+            return currentOutage.reason();
         }
-        return last != null && clock.nanoTime() - last.atNanos() < FAILURE_NANOS
-                ? "its last request failed: " + last.reason()
+        return failure != null && clock.nanoTime() - failure.atNanos() < UNHEALTHY_AFTER_FAILURE_NANOS
+                ? "its last request failed: " + failure.reason()
                 : null;
     }
 
     /** Logins and questions that were neither cached nor shared. */
-    public long requests() {
+    public long requestCount() {
         return requests.sum();
     }
 
-    /** Those of the {@link #requests} that got no answer. */
-    public long failures() {
+    /** Those of the {@link #requestCount} that got no answer. */
+    public long failureCount() {
         return failures.sum();
     }
 

@@ -23,17 +23,18 @@ public record Scope(
 
     /** Null if the text is no such scope. */
     public static @Nullable Scope parse(String text) {
-        for (Permission each : Permission.values()) {
-            if (text.startsWith(each.word() + ":")) {
-                String[] parts = text.substring(each.word().length() + 1).split("/", -1);
+        for (Permission permission : Permission.values()) {
+            if (text.startsWith(permission.lowerCaseName() + ":")) {
+                String[] segments =
+                        text.substring(permission.lowerCaseName().length() + 1).split("/", -1);
                 try {
-                    return parts.length < 2 || parts.length > 3
+                    return segments.length < 2 || segments.length > 3
                             ? null
                             : new Scope(
-                                    each,
-                                    Glob.parse(parts[0]),
-                                    Glob.parse(parts[1]),
-                                    parts.length == 2 ? null : Glob.parse(parts[2]));
+                                    permission,
+                                    Glob.parse(segments[0]),
+                                    Glob.parse(segments[1]),
+                                    segments.length == 2 ? null : Glob.parse(segments[2]));
                 } catch (IllegalArgumentException invalidEscape) {
                     return null;
                 }
@@ -42,9 +43,9 @@ public record Scope(
         return null;
     }
 
-    public static boolean allow(List<Scope> scopes, AccessCheck question) {
+    public static boolean anyAllows(List<Scope> scopes, AccessCheck accessCheck) {
         for (int i = 0; i < scopes.size(); i++) {
-            if (scopes.get(i).allows(question)) {
+            if (scopes.get(i).allows(accessCheck)) {
                 return true;
             }
         }
@@ -52,30 +53,30 @@ public record Scope(
     }
 
     /** Any scope opens its vhosts. A name stands for both the queue and the exchange. */
-    public boolean allows(AccessCheck question) {
-        if (!vhost.matches(question.vhost().value())) {
+    public boolean allows(AccessCheck accessCheck) {
+        if (!vhost.matches(accessCheck.vhost().value())) {
             return false;
         }
-        return question.kind() == AccessCheck.Kind.VHOST
-                || (permission == question.permission()
-                        && name.matches(question.name())
-                        && (question.kind() != AccessCheck.Kind.TOPIC
-                                || (key != null && key.matches(question.routingKey()))));
+        return accessCheck.kind() == AccessCheck.Kind.VHOST
+                || (permission == accessCheck.permission()
+                        && name.matches(accessCheck.name())
+                        && (accessCheck.kind() != AccessCheck.Kind.TOPIC
+                                || (key != null && key.matches(accessCheck.routingKey()))));
     }
 
     /** The same for only this vhost. */
-    public Scope in(VhostName only) {
-        return new Scope(permission, Glob.literal(only.value()), name, key);
+    public Scope restrictTo(VhostName vhostName) {
+        return new Scope(permission, Glob.literal(vhostName.value()), name, key);
     }
 
     /** The text that {@link #parse} reads. */
     @Override
     public String toString() {
-        return permission.word() + ":" + vhost + "/" + name + (key == null ? "" : "/" + key);
+        return permission.lowerCaseName() + ":" + vhost + "/" + name + (key == null ? "" : "/" + key);
     }
 
-    /** @param pieces the literal texts before, between and after the stars */
-    public record Glob(List<String> pieces) {
+    /** @param literals the literal texts before, between and after the stars */
+    public record Glob(List<String> literals) {
         public static final Glob ANY = new Glob(List.of("", ""));
 
         public static Glob literal(String text) {
@@ -91,27 +92,27 @@ public record Scope(
 
         /** As in RabbitMQ, a star ends at the first match of what follows, so {@code *.log} does not match a.log.log. */
         public boolean matches(String text) {
-            if (!text.startsWith(pieces.get(0))) {
+            if (!text.startsWith(literals.get(0))) {
                 return false;
             }
-            int from = pieces.get(0).length();
-            for (int i = 1; i < pieces.size(); i++) {
-                String piece = pieces.get(i);
-                if (piece.isEmpty() && i == pieces.size() - 1) {
+            int position = literals.get(0).length();
+            for (int i = 1; i < literals.size(); i++) {
+                String segment = literals.get(i);
+                if (segment.isEmpty() && i == literals.size() - 1) {
                     return true;
                 }
-                int at = from == text.length() ? -1 : text.indexOf(piece, from);
-                if (at < 0) {
+                int matchIndex = position == text.length() ? -1 : text.indexOf(segment, position);
+                if (matchIndex < 0) {
                     return false;
                 }
-                from = at + piece.length();
+                position = matchIndex + segment.length();
             }
-            return from == text.length();
+            return position == text.length();
         }
 
         @Override
         public String toString() {
-            return pieces.stream()
+            return literals.stream()
                     .map(each -> PercentEncoding.encode(each).replace("*", "%2A"))
                     .collect(Collectors.joining("*"));
         }

@@ -10,17 +10,17 @@ import java.util.Objects;
  */
 public final class StoredGrantAuthorizer implements Authorizer {
     private final String backend;
-    private final List<Scope> ofQueues;
-    private final List<Scope> ofExchanges;
+    private final List<Scope> queueScopes;
+    private final List<Scope> exchangeScopes;
 
     StoredGrantAuthorizer(Creator.Grant grant) {
         backend = grant.backend();
-        ofQueues = scopes(grant, AccessCheck.Kind.QUEUE);
-        ofExchanges = scopes(grant, AccessCheck.Kind.EXCHANGE);
+        queueScopes = parseScopes(grant, AccessCheck.Kind.QUEUE);
+        exchangeScopes = parseScopes(grant, AccessCheck.Kind.EXCHANGE);
     }
 
     /** The text of a scope that holds only for questions of this kind. Topics belong to exchanges. */
-    public static String onlyFor(AccessCheck.Kind kind, Scope scope) {
+    public static String formatForKind(AccessCheck.Kind kind, Scope scope) {
         return prefix(kind) + scope;
     }
 
@@ -28,7 +28,7 @@ public final class StoredGrantAuthorizer implements Authorizer {
         return kind == AccessCheck.Kind.QUEUE ? "queue " : "exchange ";
     }
 
-    private static List<Scope> scopes(Creator.Grant grant, AccessCheck.Kind kind) {
+    private static List<Scope> parseScopes(Creator.Grant grant, AccessCheck.Kind kind) {
         return grant.scopes().stream()
                 .map(each -> Scope.parse(each.replaceFirst("^" + prefix(kind), "")))
                 .filter(Objects::nonNull)
@@ -36,12 +36,13 @@ public final class StoredGrantAuthorizer implements Authorizer {
     }
 
     @Override
-    public Boolean known(AccessCheck question) {
-        return Scope.allow(question.kind() == AccessCheck.Kind.QUEUE ? ofQueues : ofExchanges, question);
+    public Boolean checkLocally(AccessCheck accessCheck) {
+        return Scope.anyAllows(
+                accessCheck.kind() == AccessCheck.Kind.QUEUE ? queueScopes : exchangeScopes, accessCheck);
     }
 
     @Override
-    public String missing(AccessCheck refused) {
+    public String refusalHint(AccessCheck deniedCheck) {
         return "this is not among the rights that '" + backend + "' gave when the parameter was saved";
     }
 }

@@ -9,17 +9,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whose rights {@link PermissionChecker} checks: a login, or the stored author of a bridge. Any thread.
  *
- * @param asked null if {@code rights} knows every answer
+ * @param decisionCache null if {@code authorizer} knows every answer
  */
-record Subject(Login login, Authorizer rights, @Nullable AccessDecisionCache asked, BooleanSupplier isExpired) {
-    static Subject internal(Permissions permissions, UserName user) {
-        return new Subject(new Login(user), permissions.rights(user), null, () -> false);
+record Subject(
+        Login login, Authorizer authorizer, @Nullable AccessDecisionCache decisionCache, BooleanSupplier isExpired) {
+    static Subject ofInternalUser(Permissions permissions, UserName user) {
+        return new Subject(new Login(user), permissions.authorizerFor(user), null, () -> false);
     }
 
-    static Subject stored(Permissions permissions, Creator creator) {
+    static Subject ofCreator(Permissions permissions, Creator creator) {
         Creator.Grant grant = creator.grant();
         if (grant == null) {
-            return internal(permissions, creator.name());
+            return ofInternalUser(permissions, creator.name());
         }
         Login login = new Login(
                 ChainLink.parse(grant.backend()),
@@ -27,20 +28,22 @@ record Subject(Login login, Authorizer rights, @Nullable AccessDecisionCache ask
                 "");
         return new Subject(
                 login,
-                login.hasInternalRights() ? permissions.rights(creator.name()) : new StoredGrantAuthorizer(grant),
+                login.hasInternalPermissions()
+                        ? permissions.authorizerFor(creator.name())
+                        : new StoredGrantAuthorizer(grant),
                 null,
                 () -> false);
     }
 
     /** Throws as {@link AccessDecisionCache#allows} does. */
-    boolean allows(AccessCheck question) {
-        Boolean known = rights.known(question);
-        return known == null ? asked != null && asked.allows(question) : known;
+    boolean allows(AccessCheck accessCheck) {
+        Boolean decision = authorizer.checkLocally(accessCheck);
+        return decision == null ? decisionCache != null && decisionCache.allows(accessCheck) : decision;
     }
 
-    void askAhead(AccessCheck question) {
-        if (asked != null && rights.known(question) == null) {
-            asked.askAhead(question);
+    void prefetch(AccessCheck accessCheck) {
+        if (decisionCache != null && authorizer.checkLocally(accessCheck) == null) {
+            decisionCache.prefetch(accessCheck);
         }
     }
 }

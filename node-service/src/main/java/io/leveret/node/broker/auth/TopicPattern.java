@@ -14,18 +14,18 @@ public final class TopicPattern {
     public static String expand(String pattern, UserName user, VhostName vhost) {
         return pattern.indexOf('{') < 0
                 ? pattern
-                : pattern.replace("{username}", literal(user.value()))
-                        .replace("{vhost}", literal(vhost.value()))
+                : pattern.replace("{username}", escape(user.value()))
+                        .replace("{vhost}", escape(vhost.value()))
                         .replace("{client_id}", "\\{client_id\\}");
     }
 
-    private static String literal(String text) {
+    private static String escape(String text) {
         StringBuilder escaped = new StringBuilder();
-        text.codePoints().forEach(letter -> {
-            if (letter < 0x80 && !Character.isLetterOrDigit(letter)) {
+        text.codePoints().forEach(codePoint -> {
+            if (codePoint < 0x80 && !Character.isLetterOrDigit(codePoint)) {
                 escaped.append('\\');
             }
-            escaped.appendCodePoint(letter);
+            escaped.appendCodePoint(codePoint);
         });
         return escaped.toString();
     }

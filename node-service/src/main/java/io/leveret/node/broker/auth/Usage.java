@@ -3,11 +3,11 @@ package io.leveret.node.broker.auth;
 /**
  * The connections and channels that count against limits.
  *
- * @param ofVhost connections to a vhost
- * @param ofUser connections of a user
+ * @param vhostConnections connections to a vhost
+ * @param userConnections connections of a user
  * @param channels of a user, over all connections
  */
-public record Usage(Count ofVhost, Count ofUser, Count channels) {
+public record Usage(Count vhostConnections, Count userConnections, Count channels) {
     /** No connection and no channel. */
     public static final Usage NONE = new Usage(Count.ZERO, Count.ZERO, Count.ZERO);
 
@@ -26,6 +26,9 @@ public record Usage(Count ofVhost, Count ofUser, Count channels) {
     }
 
     public Usage plus(Usage other) {
-        return new Usage(ofVhost.plus(other.ofVhost), ofUser.plus(other.ofUser), channels.plus(other.channels));
+        return new Usage(
+                vhostConnections.plus(other.vhostConnections),
+                userConnections.plus(other.userConnections),
+                channels.plus(other.channels));
     }
 }

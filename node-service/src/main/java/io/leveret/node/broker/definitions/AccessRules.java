@@ -1,6 +1,6 @@
 package io.leveret.node.broker.definitions;
 
-import static io.leveret.node.broker.definitions.ImageEdit.in;
+import static io.leveret.node.broker.definitions.ImageEdit.inVhost;
 
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
@@ -38,7 +38,7 @@ final class AccessRules {
 
     static Outcome deleteVhost(ImageEdit edit, VhostName vhost) {
         if (!edit.vhosts.containsKey(vhost)) {
-            return noVhost(vhost);
+            return vhostNotFound(vhost);
         }
         edit.deleteVhost(vhost);
         return Outcome.DELETED;
@@ -56,7 +56,7 @@ final class AccessRules {
 
     static Outcome deleteUser(ImageEdit edit, UserName user) {
         if (!edit.users.containsKey(user)) {
-            return noUser(user);
+            return userNotFound(user);
         }
         edit.deleteUser(user);
         return Outcome.DELETED;
@@ -65,29 +65,30 @@ final class AccessRules {
     static Outcome setUserLimit(ImageEdit edit, SetUserLimit change) {
         UserName user = change.user();
         if (!edit.users.containsKey(user)) {
-            return noUser(user);
+            return userNotFound(user);
         }
         TreeMap<String, Object> limits = new TreeMap<>(edit.userLimits.getOrDefault(user, Map.of()));
         Long value = change.value();
-        Object before = value == null ? limits.remove(change.limit()) : limits.put(change.limit(), value);
-        if (Objects.equals(before, value)) {
+        Object previous = value == null ? limits.remove(change.limit()) : limits.put(change.limit(), value);
+        if (Objects.equals(previous, value)) {
             return Outcome.UNCHANGED;
         }
         edit.userLimits =
                 limits.isEmpty() ? edit.userLimits.minus(user) : edit.userLimits.plus(user, Map.copyOf(limits));
-        edit.hasParameters = true;
+        edit.parametersChanged = true;
         if (value == null) {
             return Outcome.DELETED;
         }
-        return before == null ? Outcome.CREATED : Outcome.UPDATED;
+        return previous == null ? Outcome.CREATED : Outcome.UPDATED;
     }
 
     static Outcome putPermission(ImageEdit edit, PermissionDefinition permission) {
-        Outcome missing = missing(edit, permission.user(), permission.vhost());
-        if (missing != null) {
-            return missing;
+        Outcome refusal = refuseIfMissing(edit, permission.user(), permission.vhost());
+        if (refusal != null) {
+            return refusal;
         }
-        PermissionDefinition current = in(edit.permissions, permission.vhost()).get(permission.user());
+        PermissionDefinition current =
+                inVhost(edit.permissions, permission.vhost()).get(permission.user());
         if (permission.equals(current)) {
             return Outcome.UNCHANGED;
         }
@@ -97,11 +98,11 @@ final class AccessRules {
     }
 
     static Outcome deletePermission(ImageEdit edit, DeletePermission change) {
-        Outcome missing = missing(edit, change.user(), change.vhost());
-        if (missing != null) {
-            return missing;
+        Outcome refusal = refuseIfMissing(edit, change.user(), change.vhost());
+        if (refusal != null) {
+            return refusal;
         }
-        if (!in(edit.permissions, change.vhost()).containsKey(change.user())) {
+        if (!inVhost(edit.permissions, change.vhost()).containsKey(change.user())) {
             return Outcome.UNCHANGED;
         }
         edit.permissions = ImageEdit.minus(edit.permissions, change.vhost(), change.user());
@@ -110,13 +111,13 @@ final class AccessRules {
     }
 
     static Outcome putTopicPermission(ImageEdit edit, TopicPermissionDefinition permission) {
-        Outcome missing = missing(edit, permission.user(), permission.vhost());
-        if (missing != null) {
-            return missing;
+        Outcome refusal = refuseIfMissing(edit, permission.user(), permission.vhost());
+        if (refusal != null) {
+            return refusal;
         }
         TopicKey key = new TopicKey(permission.user(), permission.exchange());
         TopicPermissionDefinition current =
-                in(edit.topicPermissions, permission.vhost()).get(key);
+                inVhost(edit.topicPermissions, permission.vhost()).get(key);
         if (permission.equals(current)) {
             return Outcome.UNCHANGED;
         }
@@ -126,11 +127,11 @@ final class AccessRules {
     }
 
     static Outcome deleteTopicPermission(ImageEdit edit, DeleteTopicPermission change) {
-        Outcome missing = missing(edit, change.user(), change.vhost());
-        if (missing != null) {
-            return missing;
+        Outcome refusal = refuseIfMissing(edit, change.user(), change.vhost());
+        if (refusal != null) {
+            return refusal;
         }
-        List<TopicKey> keys = in(edit.topicPermissions, change.vhost()).keySet().stream()
+        List<TopicKey> keys = inVhost(edit.topicPermissions, change.vhost()).keySet().stream()
                 .filter(key -> key.user().equals(change.user()))
                 .filter(key -> change.exchange() == null || key.exchange().equals(change.exchange()))
                 .toList();
@@ -141,18 +142,18 @@ final class AccessRules {
         return keys.isEmpty() ? Outcome.UNCHANGED : Outcome.DELETED;
     }
 
-    static Outcome noVhost(VhostName vhost) {
+    static Outcome vhostNotFound(VhostName vhost) {
         return Outcome.refused(RefusalKind.NOT_FOUND, "no vhost '" + vhost + "'");
     }
 
-    private static Outcome noUser(UserName user) {
+    private static Outcome userNotFound(UserName user) {
         return Outcome.refused(RefusalKind.NOT_FOUND, "no user '" + user + "'");
     }
 
-    private static @Nullable Outcome missing(ImageEdit edit, UserName user, VhostName vhost) {
+    private static @Nullable Outcome refuseIfMissing(ImageEdit edit, UserName user, VhostName vhost) {
         if (!edit.vhosts.containsKey(vhost)) {
-            return noVhost(vhost);
+            return vhostNotFound(vhost);
         }
-        return edit.users.containsKey(user) ? null : noUser(user);
+        return edit.users.containsKey(user) ? null : userNotFound(user);
     }
 }

@@ -18,13 +18,13 @@ public final class BindingOrder {
     public static final Comparator<BindingDefinition> INSTANCE = BindingOrder::compare;
 
     /** No queue has the empty name. */
-    private static final Destination BEFORE_ALL = new Destination(Kind.QUEUE, "");
+    private static final Destination LOWEST_DESTINATION = new Destination(Kind.QUEUE, "");
 
     private BindingOrder() {}
 
     /** A position in this order: directly before the bindings of an exchange with this key. */
-    public static BindingDefinition before(ExchangeName source, String bindingKey) {
-        return new BindingDefinition(source, BEFORE_ALL, bindingKey, Map.of());
+    public static BindingDefinition lowerBound(ExchangeName source, String bindingKey) {
+        return new BindingDefinition(source, LOWEST_DESTINATION, bindingKey, Map.of());
     }
 
     private static int compare(BindingDefinition a, BindingDefinition b) {
@@ -45,7 +45,7 @@ public final class BindingOrder {
         if (a.arguments().isEmpty() && b.arguments().isEmpty()) {
             return 0;
         }
-        return Arrays.compareUnsigned(FieldValueCodec.encoded(a.arguments()), FieldValueCodec.encoded(b.arguments()));
+        return Arrays.compareUnsigned(FieldValueCodec.encode(a.arguments()), FieldValueCodec.encode(b.arguments()));
     }
 
     /** The destination of a binding and its vhost: the key of the index by destination. */

@@ -52,9 +52,9 @@ public final class ChangeCodec {
     private static final Map<Class<?>, Layout<?>> BY_CLASS = new HashMap<>();
 
     static {
-        access();
-        settings();
-        topology();
+        registerAccessChanges();
+        registerSettingChanges();
+        registerTopologyChanges();
     }
 
     private ChangeCodec() {}
@@ -68,22 +68,22 @@ public final class ChangeCodec {
             return;
         }
         @SuppressWarnings("unchecked") // the table maps each class to the layout of its own changes
-        Layout<DefinitionChange> form =
+        Layout<DefinitionChange> layout =
                 (Layout<DefinitionChange>) Objects.requireNonNull(BY_CLASS.get(change.getClass()));
-        out.putByte(form.tag);
-        form.write.accept(out, change);
+        out.putByte(layout.tag);
+        layout.write.accept(out, change);
     }
 
     private static void writeInternal(RecordWriter out, DefinitionChange.Internal change) {
         if (change instanceof DefinitionChange.SetFeatureFlag flag) {
-            writeGlobal(out, InternalStateCodec.stored(flag));
+            writeGlobal(out, InternalStateCodec.encode(flag));
         } else if (change instanceof DefinitionChange.SetRelease release) {
-            writeGlobal(out, InternalStateCodec.stored(release));
+            writeGlobal(out, InternalStateCodec.encode(release));
         } else if (change instanceof DefinitionChange.SetMigration migration) {
-            writeGlobal(out, InternalStateCodec.stored(migration));
-        } else if (change instanceof DefinitionChange.SetReplication set) {
+            writeGlobal(out, InternalStateCodec.encode(migration));
+        } else if (change instanceof DefinitionChange.SetReplication setReplication) {
             out.putByte(PUT_PARAMETER);
-            DefinitionCodec.write(out, InternalStateCodec.stored(set.vhost(), set.replication()));
+            DefinitionCodec.write(out, InternalStateCodec.encode(setReplication.vhost(), setReplication.replication()));
         } else {
             writeSettings(out, (DefinitionChange.SetVhostSettings) change);
         }
@@ -101,11 +101,11 @@ public final class ChangeCodec {
         VhostSettings settings = change.settings();
         if (settings == null) {
             out.putByte(DELETE_PARAMETER);
-            writeNamed(out, change.vhost(), ReservedNames.SETTINGS_COMPONENT);
+            writeVhostAndName(out, change.vhost(), ReservedNames.SETTINGS_COMPONENT);
             out.putText(ReservedNames.SETTINGS);
         } else {
             out.putByte(PUT_PARAMETER);
-            DefinitionCodec.write(out, InternalStateCodec.stored(change.vhost(), settings));
+            DefinitionCodec.write(out, InternalStateCodec.encode(change.vhost(), settings));
         }
     }
 
@@ -119,192 +119,202 @@ public final class ChangeCodec {
     }
 
     /** The same for a change that release 0.1.0 has written. */
-    public static DefinitionChange readFormatOne(RecordReader in) {
+    public static DefinitionChange readV1(RecordReader in) {
         int tag = in.getByte();
-        return tag == PUT_PARAMETER ? InternalStateCodec.put(DefinitionCodec.parameterOfFormatOne(in)) : read(in, tag);
+        return tag == PUT_PARAMETER ? InternalStateCodec.decodePut(DefinitionCodec.readParameterV1(in)) : read(in, tag);
     }
 
     private static DefinitionChange read(RecordReader in, int tag) {
-        Layout<?> form = BY_TAG.get(tag);
-        if (form == null) {
+        Layout<?> layout = BY_TAG.get(tag);
+        if (layout == null) {
             throw CodecException.unknown("a change of definitions with tag", tag);
         }
         try {
-            return form.read.apply(in);
+            return layout.read.apply(in);
         } catch (IllegalArgumentException e) {
             throw new CodecException("invalid value in a definition change", e);
         }
     }
 
-    private static <C extends DefinitionChange> void form(
+    private static <C extends DefinitionChange> void register(
             int tag, Class<C> type, BiConsumer<RecordWriter, C> write, Function<RecordReader, DefinitionChange> read) {
-        Layout<C> form = new Layout<>(tag, write, read);
-        BY_TAG.put(tag, form);
-        BY_CLASS.put(type, form);
+        Layout<C> layout = new Layout<>(tag, write, read);
+        BY_TAG.put(tag, layout);
+        BY_CLASS.put(type, layout);
     }
 
-    private static void access() {
-        form(
+    private static void registerAccessChanges() {
+        register(
                 1,
                 PutVhost.class,
-                (out, c) -> DefinitionCodec.write(out, c.vhost()),
-                in -> new PutVhost(DefinitionCodec.vhost(in)));
-        form(2, DeleteVhost.class, (out, c) -> out.putText(c.vhost().value()), in -> new DeleteVhost(vhost(in)));
-        form(
+                (out, change) -> DefinitionCodec.write(out, change.vhost()),
+                in -> new PutVhost(DefinitionCodec.readVhost(in)));
+        register(
+                2,
+                DeleteVhost.class,
+                (out, change) -> out.putText(change.vhost().value()),
+                in -> new DeleteVhost(readVhostName(in)));
+        register(
                 3,
                 PutUser.class,
-                (out, c) -> DefinitionCodec.write(out, c.user()),
-                in -> new PutUser(DefinitionCodec.user(in)));
-        form(4, DeleteUser.class, (out, c) -> out.putText(c.user().value()), in -> new DeleteUser(user(in)));
-        form(
+                (out, change) -> DefinitionCodec.write(out, change.user()),
+                in -> new PutUser(DefinitionCodec.readUser(in)));
+        register(
+                4,
+                DeleteUser.class,
+                (out, change) -> out.putText(change.user().value()),
+                in -> new DeleteUser(readUserName(in)));
+        register(
                 5,
                 SetUserLimit.class,
-                (out, c) -> {
-                    out.putText(c.user().value());
-                    out.putText(c.limit());
-                    FieldValueCodec.write(out, c.value());
+                (out, change) -> {
+                    out.putText(change.user().value());
+                    out.putText(change.limit());
+                    FieldValueCodec.write(out, change.value());
                 },
                 in -> new SetUserLimit(
-                        user(in), in.getText(), FieldValueCodec.read(in) instanceof Long value ? value : null));
-        form(
+                        readUserName(in), in.getText(), FieldValueCodec.read(in) instanceof Long value ? value : null));
+        register(
                 6,
                 PutPermission.class,
-                (out, c) -> DefinitionCodec.write(out, c.permission()),
-                in -> new PutPermission(DefinitionCodec.permission(in)));
-        form(
+                (out, change) -> DefinitionCodec.write(out, change.permission()),
+                in -> new PutPermission(DefinitionCodec.readPermission(in)));
+        register(
                 7,
                 DeletePermission.class,
-                (out, c) -> {
-                    out.putText(c.user().value());
-                    out.putText(c.vhost().value());
+                (out, change) -> {
+                    out.putText(change.user().value());
+                    out.putText(change.vhost().value());
                 },
-                in -> new DeletePermission(user(in), vhost(in)));
-        form(
+                in -> new DeletePermission(readUserName(in), readVhostName(in)));
+        register(
                 8,
                 PutTopicPermission.class,
-                (out, c) -> DefinitionCodec.write(out, c.permission()),
-                in -> new PutTopicPermission(DefinitionCodec.topicPermission(in)));
-        form(
+                (out, change) -> DefinitionCodec.write(out, change.permission()),
+                in -> new PutTopicPermission(DefinitionCodec.readTopicPermission(in)));
+        register(
                 9,
                 DeleteTopicPermission.class,
-                (out, c) -> {
-                    out.putText(c.user().value());
-                    out.putText(c.vhost().value());
-                    out.putOptionalText(c.exchange());
+                (out, change) -> {
+                    out.putText(change.user().value());
+                    out.putText(change.vhost().value());
+                    out.putOptionalText(change.exchange());
                 },
-                in -> new DeleteTopicPermission(user(in), vhost(in), in.getOptionalText()));
+                in -> new DeleteTopicPermission(readUserName(in), readVhostName(in), in.getOptionalText()));
     }
 
-    private static void settings() {
-        form(
+    private static void registerSettingChanges() {
+        register(
                 20,
                 PutPolicy.class,
-                (out, c) -> DefinitionCodec.write(out, c.policy()),
-                in -> new PutPolicy(DefinitionCodec.policy(in)));
-        form(
+                (out, change) -> DefinitionCodec.write(out, change.policy()),
+                in -> new PutPolicy(DefinitionCodec.readPolicy(in)));
+        register(
                 21,
                 DeletePolicy.class,
-                (out, c) -> writeNamed(out, c.vhost(), c.name()),
-                in -> new DeletePolicy(vhost(in), in.getText()));
-        form(
+                (out, change) -> writeVhostAndName(out, change.vhost(), change.name()),
+                in -> new DeletePolicy(readVhostName(in), in.getText()));
+        register(
                 22,
                 PutOperatorPolicy.class,
-                (out, c) -> DefinitionCodec.write(out, c.policy()),
-                in -> new PutOperatorPolicy(DefinitionCodec.policy(in)));
-        form(
+                (out, change) -> DefinitionCodec.write(out, change.policy()),
+                in -> new PutOperatorPolicy(DefinitionCodec.readPolicy(in)));
+        register(
                 23,
                 DeleteOperatorPolicy.class,
-                (out, c) -> writeNamed(out, c.vhost(), c.name()),
-                in -> new DeleteOperatorPolicy(vhost(in), in.getText()));
-        form(
+                (out, change) -> writeVhostAndName(out, change.vhost(), change.name()),
+                in -> new DeleteOperatorPolicy(readVhostName(in), in.getText()));
+        register(
                 PUT_PARAMETER,
                 PutParameter.class,
-                (out, c) -> DefinitionCodec.write(out, c.parameter()),
-                in -> InternalStateCodec.put(DefinitionCodec.parameter(in)));
-        form(
+                (out, change) -> DefinitionCodec.write(out, change.parameter()),
+                in -> InternalStateCodec.decodePut(DefinitionCodec.readParameter(in)));
+        register(
                 DELETE_PARAMETER,
                 DeleteParameter.class,
-                (out, c) -> {
-                    writeNamed(out, c.vhost(), c.component());
-                    out.putText(c.name());
+                (out, change) -> {
+                    writeVhostAndName(out, change.vhost(), change.component());
+                    out.putText(change.name());
                 },
-                in -> InternalStateCodec.delete(vhost(in), in.getText(), in.getText()));
-        form(
+                in -> InternalStateCodec.decodeDelete(readVhostName(in), in.getText(), in.getText()));
+        register(
                 PUT_GLOBAL,
                 PutGlobalParameter.class,
-                (out, c) -> {
-                    out.putText(c.name());
-                    FieldValueCodec.write(out, c.value());
+                (out, change) -> {
+                    out.putText(change.name());
+                    FieldValueCodec.write(out, change.value());
                 },
-                in -> InternalStateCodec.global(in.getText(), DefinitionCodec.present(in)));
-        form(
+                in -> InternalStateCodec.decodeGlobal(in.getText(), DefinitionCodec.readRequiredValue(in)));
+        register(
                 DELETE_GLOBAL,
                 DeleteGlobalParameter.class,
-                (out, c) -> out.putText(c.name()),
-                in -> InternalStateCodec.global(in.getText(), null));
+                (out, change) -> out.putText(change.name()),
+                in -> InternalStateCodec.decodeGlobal(in.getText(), null));
     }
 
-    private static void topology() {
-        form(
+    private static void registerTopologyChanges() {
+        register(
                 REPLICATED,
                 DefinitionChange.Replicated.class,
-                (out, c) -> {
-                    out.putText(c.vhost().value());
-                    write(out, c.change());
+                (out, change) -> {
+                    out.putText(change.vhost().value());
+                    write(out, change.change());
                 },
-                ChangeCodec::replicated);
-        form(
+                ChangeCodec::readReplicated);
+        register(
                 40,
                 DeclareExchange.class,
-                (out, c) -> DefinitionCodec.write(out, c.exchange()),
-                in -> new DeclareExchange(DefinitionCodec.exchange(in)));
-        form(
+                (out, change) -> DefinitionCodec.write(out, change.exchange()),
+                in -> new DeclareExchange(DefinitionCodec.readExchange(in)));
+        register(
                 41,
                 DeleteExchange.class,
-                (out, c) -> {
-                    writeNamed(out, c.exchange().vhost(), c.exchange().value());
-                    out.putFlag(c.ifUnused());
+                (out, change) -> {
+                    writeVhostAndName(
+                            out, change.exchange().vhost(), change.exchange().value());
+                    out.putFlag(change.ifUnused());
                 },
-                in -> new DeleteExchange(new ExchangeName(vhost(in), in.getText()), in.getFlag()));
-        form(
+                in -> new DeleteExchange(new ExchangeName(readVhostName(in), in.getText()), in.getFlag()));
+        register(
                 42,
                 Bind.class,
-                (out, c) -> DefinitionCodec.write(out, c.binding()),
-                in -> new Bind(DefinitionCodec.binding(in)));
-        form(
+                (out, change) -> DefinitionCodec.write(out, change.binding()),
+                in -> new Bind(DefinitionCodec.readBinding(in)));
+        register(
                 43,
                 Unbind.class,
-                (out, c) -> DefinitionCodec.write(out, c.binding()),
-                in -> new Unbind(DefinitionCodec.binding(in)));
-        form(
+                (out, change) -> DefinitionCodec.write(out, change.binding()),
+                in -> new Unbind(DefinitionCodec.readBinding(in)));
+        register(
                 44,
                 DeclareQueue.class,
-                (out, c) -> {
-                    DefinitionCodec.write(out, c.queue());
-                    DefinitionCodec.write(out, c.owner());
+                (out, change) -> {
+                    DefinitionCodec.write(out, change.queue());
+                    DefinitionCodec.write(out, change.owner());
                 },
-                in -> new DeclareQueue(DefinitionCodec.queue(in), DefinitionCodec.owner(in)));
-        form(
+                in -> new DeclareQueue(DefinitionCodec.readQueue(in), DefinitionCodec.readOwner(in)));
+        register(
                 45,
                 DeleteQueue.class,
-                (out, c) -> writeNamed(out, c.queue().vhost(), c.queue().value()),
-                in -> new DeleteQueue(new QueueName(vhost(in), in.getText())));
-        form(
+                (out, change) -> writeVhostAndName(
+                        out, change.queue().vhost(), change.queue().value()),
+                in -> new DeleteQueue(new QueueName(readVhostName(in), in.getText())));
+        register(
                 46,
                 DeleteLost.class,
-                (out, c) -> {
-                    out.putVar(c.queues().size());
-                    c.queues().forEach(each -> writeNamed(out, each.vhost(), each.value()));
-                    out.putVar(c.exchanges().size());
-                    c.exchanges().forEach(each -> writeNamed(out, each.vhost(), each.value()));
+                (out, change) -> {
+                    out.putVarint(change.queues().size());
+                    change.queues().forEach(item -> writeVhostAndName(out, item.vhost(), item.value()));
+                    out.putVarint(change.exchanges().size());
+                    change.exchanges().forEach(item -> writeVhostAndName(out, item.vhost(), item.value()));
                 },
                 in -> new DeleteLost(
-                        in.getList(each -> new QueueName(vhost(each), each.getText())),
-                        in.getList(each -> new ExchangeName(vhost(each), each.getText()))));
+                        in.getList(item -> new QueueName(readVhostName(item), item.getText())),
+                        in.getList(item -> new ExchangeName(readVhostName(item), item.getText()))));
     }
 
-    private static DefinitionChange replicated(RecordReader in) {
-        VhostName vhost = vhost(in);
+    private static DefinitionChange readReplicated(RecordReader in) {
+        VhostName vhost = readVhostName(in);
         int tag = in.getByte();
         if (tag == REPLICATED) {
             throw new CodecException("a replicated change within another");
@@ -312,16 +322,16 @@ public final class ChangeCodec {
         return new DefinitionChange.Replicated(vhost, read(in, tag));
     }
 
-    private static void writeNamed(RecordWriter out, VhostName vhost, String name) {
+    private static void writeVhostAndName(RecordWriter out, VhostName vhost, String name) {
         out.putText(vhost.value());
         out.putText(name);
     }
 
-    private static VhostName vhost(RecordReader in) {
+    private static VhostName readVhostName(RecordReader in) {
         return new VhostName(in.getText());
     }
 
-    private static UserName user(RecordReader in) {
+    private static UserName readUserName(RecordReader in) {
         return new UserName(in.getText());
     }
 }

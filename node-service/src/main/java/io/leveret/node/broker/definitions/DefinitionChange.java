@@ -25,8 +25,8 @@ public sealed interface DefinitionChange {
     default AppliedChange applyTo(DefinitionsImage image) {
         ImageEdit edit = new ImageEdit(image);
         Outcome outcome = perform(edit);
-        boolean isSame = outcome.isRefused() || outcome.kind() == Outcome.Kind.UNCHANGED;
-        return isSame
+        boolean isUnchanged = outcome.isRefused() || outcome.kind() == Outcome.Kind.UNCHANGED;
+        return isUnchanged
                 ? new AppliedChange(image, outcome, DefinitionsDelta.NONE)
                 : new AppliedChange(edit.image(), outcome, edit.delta());
     }
@@ -146,7 +146,8 @@ public sealed interface DefinitionChange {
     /** Creates or replaces a parameter of a vhost. */
     record PutParameter(ParameterDefinition parameter) implements DefinitionChange {
         public PutParameter {
-            ReservedNames.refuseIf(ReservedNames.has(parameter.component(), parameter.name()), parameter.component());
+            ReservedNames.rejectIfReserved(
+                    ReservedNames.isReserved(parameter.component(), parameter.name()), parameter.component());
         }
 
         @Override
@@ -158,7 +159,7 @@ public sealed interface DefinitionChange {
     /** Deletes a parameter of a vhost. */
     record DeleteParameter(VhostName vhost, String component, String name) implements DefinitionChange {
         public DeleteParameter {
-            ReservedNames.refuseIf(ReservedNames.has(component, name), component);
+            ReservedNames.rejectIfReserved(ReservedNames.isReserved(component, name), component);
         }
 
         @Override
@@ -170,7 +171,7 @@ public sealed interface DefinitionChange {
     /** Creates or replaces a parameter of the cluster. Its value is a JSON value. */
     record PutGlobalParameter(String name, Object value) implements DefinitionChange {
         public PutGlobalParameter {
-            ReservedNames.refuseIf(ReservedNames.hasGlobal(name), name);
+            ReservedNames.rejectIfReserved(ReservedNames.isReservedGlobal(name), name);
         }
 
         @Override
@@ -182,7 +183,7 @@ public sealed interface DefinitionChange {
     /** Deletes a parameter of the cluster. */
     record DeleteGlobalParameter(String name) implements DefinitionChange {
         public DeleteGlobalParameter {
-            ReservedNames.refuseIf(ReservedNames.hasGlobal(name), name);
+            ReservedNames.rejectIfReserved(ReservedNames.isReservedGlobal(name), name);
         }
 
         @Override
@@ -195,11 +196,12 @@ public sealed interface DefinitionChange {
     sealed interface Internal extends DefinitionChange {}
 
     /** Switches a feature flag on. Only an operator of release 0.2.0 could switch one off. */
-    record SetFeatureFlag(String flag, boolean isOn) implements Internal {
+    record SetFeatureFlag(String flag, boolean isEnabled) implements Internal {
         @Override
         public Outcome perform(ImageEdit edit) {
             String current = edit.internal.featureFlags().contains(flag) ? flag : null;
-            return SettingRules.setInternal(edit, current, isOn ? flag : null, edit.internal.withFlag(flag, isOn));
+            return SettingRules.setInternal(
+                    edit, current, isEnabled ? flag : null, edit.internal.withFlag(flag, isEnabled));
         }
     }
 
@@ -231,7 +233,7 @@ public sealed interface DefinitionChange {
                             edit.internal.vhostSettings().get(vhost),
                             settings,
                             edit.internal.withSettings(vhost, settings))
-                    : AccessRules.noVhost(vhost);
+                    : AccessRules.vhostNotFound(vhost);
         }
     }
 
@@ -241,7 +243,7 @@ public sealed interface DefinitionChange {
         public Outcome perform(ImageEdit edit) {
             VhostReplicationState current = edit.internal.replications().get(vhost);
             if (!edit.vhosts.containsKey(vhost)) {
-                return AccessRules.noVhost(vhost);
+                return AccessRules.vhostNotFound(vhost);
             } else if (current != null && current.revision() + 1 != replication.revision()) {
                 return Outcome.refused(
                         Outcome.RefusalKind.STALE,

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 final class DefinitionCodec {
 
     /** No user has an empty name. */
-    private static final String EXTERNAL_CREATOR = "";
+    private static final String EXTERNAL_CREATOR_MARKER = "";
 
     private DefinitionCodec() {}
 
-    static Object present(RecordReader in) {
+    static Object readRequiredValue(RecordReader in) {
         Object value = FieldValueCodec.read(in);
         if (value == null) {
             throw new CodecException("a required value is missing");
@@ -45,7 +45,7 @@ final class DefinitionCodec {
         out.putList(vhost.tags(), RecordWriter::putText);
     }
 
-    static VhostDefinition vhost(RecordReader in) {
+    static VhostDefinition readVhost(RecordReader in) {
         return new VhostDefinition(new VhostName(in.getText()), in.getText(), in.getList(RecordReader::getText));
     }
 
@@ -56,7 +56,7 @@ final class DefinitionCodec {
         out.putList(user.tags(), RecordWriter::putText);
     }
 
-    static UserDefinition user(RecordReader in) {
+    static UserDefinition readUser(RecordReader in) {
         return new UserDefinition(
                 new UserName(in.getText()), in.getText(), in.getText(), in.getList(RecordReader::getText));
     }
@@ -69,7 +69,7 @@ final class DefinitionCodec {
         out.putText(permission.read());
     }
 
-    static PermissionDefinition permission(RecordReader in) {
+    static PermissionDefinition readPermission(RecordReader in) {
         return new PermissionDefinition(
                 new UserName(in.getText()), new VhostName(in.getText()), in.getText(), in.getText(), in.getText());
     }
@@ -82,7 +82,7 @@ final class DefinitionCodec {
         out.putText(permission.read());
     }
 
-    static TopicPermissionDefinition topicPermission(RecordReader in) {
+    static TopicPermissionDefinition readTopicPermission(RecordReader in) {
         return new TopicPermissionDefinition(
                 new UserName(in.getText()), new VhostName(in.getText()), in.getText(), in.getText(), in.getText());
     }
@@ -96,12 +96,12 @@ final class DefinitionCodec {
         FieldValueCodec.writeTable(out, policy.definition());
     }
 
-    static PolicyDefinition policy(RecordReader in) {
+    static PolicyDefinition readPolicy(RecordReader in) {
         return new PolicyDefinition(
                 new VhostName(in.getText()),
                 in.getText(),
                 in.getText(),
-                in.getConstant(ApplyTo.values()),
+                in.getEnum(ApplyTo.values()),
                 in.getFixedInt(),
                 FieldValueCodec.readTable(in));
     }
@@ -116,7 +116,7 @@ final class DefinitionCodec {
         if (creator == null || grant == null) {
             out.putOptionalText(creator == null ? null : creator.name().value());
         } else {
-            out.putOptionalText(EXTERNAL_CREATOR);
+            out.putOptionalText(EXTERNAL_CREATOR_MARKER);
             out.putText(creator.name().value());
             out.putText(grant.backend());
             out.putList(grant.tags(), RecordWriter::putText);
@@ -125,21 +125,22 @@ final class DefinitionCodec {
     }
 
     /** Format 1 did not store the creator. */
-    static ParameterDefinition parameterOfFormatOne(RecordReader in) {
-        return new ParameterDefinition(new VhostName(in.getText()), in.getText(), in.getText(), present(in), null);
+    static ParameterDefinition readParameterV1(RecordReader in) {
+        return new ParameterDefinition(
+                new VhostName(in.getText()), in.getText(), in.getText(), readRequiredValue(in), null);
     }
 
-    static ParameterDefinition parameter(RecordReader in) {
+    static ParameterDefinition readParameter(RecordReader in) {
         VhostName vhost = new VhostName(in.getText());
         String component = in.getText();
         String name = in.getText();
-        Object value = present(in);
-        return new ParameterDefinition(vhost, component, name, value, creator(in));
+        Object value = readRequiredValue(in);
+        return new ParameterDefinition(vhost, component, name, value, readCreator(in));
     }
 
-    private static @Nullable Creator creator(RecordReader in) {
+    private static @Nullable Creator readCreator(RecordReader in) {
         String name = in.getOptionalText();
-        if (!EXTERNAL_CREATOR.equals(name)) {
+        if (!EXTERNAL_CREATOR_MARKER.equals(name)) {
             return name == null ? null : new Creator(new UserName(name));
         }
         return new Creator(
@@ -157,7 +158,7 @@ final class DefinitionCodec {
         FieldValueCodec.writeTable(out, exchange.arguments());
     }
 
-    static ExchangeDefinition exchange(RecordReader in) {
+    static ExchangeDefinition readExchange(RecordReader in) {
         return new ExchangeDefinition(
                 new ExchangeName(new VhostName(in.getText()), in.getText()),
                 in.getText(),
@@ -176,7 +177,7 @@ final class DefinitionCodec {
         FieldValueCodec.writeTable(out, queue.arguments());
     }
 
-    static QueueDefinition queue(RecordReader in) {
+    static QueueDefinition readQueue(RecordReader in) {
         return new QueueDefinition(
                 new QueueName(new VhostName(in.getText()), in.getText()),
                 in.getFlag(),
@@ -189,13 +190,13 @@ final class DefinitionCodec {
         out.putFlag(owner != null);
         if (owner != null) {
             out.putText(owner.node().value());
-            out.putVar(owner.boot());
-            out.putVar(owner.connection());
+            out.putVarint(owner.boot());
+            out.putVarint(owner.connection());
         }
     }
 
-    static @Nullable QueueOwner owner(RecordReader in) {
-        return in.getFlag() ? new QueueOwner(new NodeName(in.getText()), in.getVar(), in.getVar()) : null;
+    static @Nullable QueueOwner readOwner(RecordReader in) {
+        return in.getFlag() ? new QueueOwner(new NodeName(in.getText()), in.getVarint(), in.getVarint()) : null;
     }
 
     static void write(RecordWriter out, BindingDefinition binding) {
@@ -207,10 +208,10 @@ final class DefinitionCodec {
         FieldValueCodec.writeTable(out, binding.arguments());
     }
 
-    static BindingDefinition binding(RecordReader in) {
+    static BindingDefinition readBinding(RecordReader in) {
         return new BindingDefinition(
                 new ExchangeName(new VhostName(in.getText()), in.getText()),
-                new Destination(in.getConstant(Kind.values()), in.getText()),
+                new Destination(in.getEnum(Kind.values()), in.getText()),
                 in.getText(),
                 FieldValueCodec.readTable(in));
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The definitions of the cluster as this node knows them. Any thread. */
 public interface Definitions {
     /** The author of changes that the cluster makes by itself, as events name it. */
-    String BY_ITSELF = "rmq-internal";
+    String INTERNAL_AUTHOR = "rmq-internal";
 
     /** The definitions that this node has applied. They may be older than those of other nodes. Never waits. */
     DefinitionsImage image();
@@ -44,14 +44,14 @@ public interface Definitions {
 
     /** Proposes a change that nobody has asked for. */
     default CompletionStage<Outcome> submit(DefinitionChange change) {
-        return submit(change, BY_ITSELF);
+        return submit(change, INTERNAL_AUTHOR);
     }
 
     /**
      * Returns an image that contains every change that any node answered before this call. Use it once before telling a
      * client that something does not exist.
      */
-    CompletionStage<DefinitionsImage> upToDate();
+    CompletionStage<DefinitionsImage> fetchLatest();
 
     /** Adds a listener that gets every change from now on, in order. */
     void addListener(DefinitionsListener listener);

@@ -53,21 +53,21 @@ public record DefinitionsDelta(
         }
         return new DefinitionsDelta(
                 deltas.stream().anyMatch(DefinitionsDelta::isReload),
-                joined(deltas, DefinitionsDelta::vhostsCreated),
-                joined(deltas, DefinitionsDelta::vhostsDeleted),
-                joined(deltas, DefinitionsDelta::exchangesDeclared),
-                joined(deltas, DefinitionsDelta::exchangesDeleted),
-                joined(deltas, DefinitionsDelta::queuesDeclared),
-                joined(deltas, DefinitionsDelta::queuesDeleted),
-                joined(deltas, DefinitionsDelta::bindingsAdded),
-                joined(deltas, DefinitionsDelta::bindingsRemoved),
-                Set.copyOf(joined(deltas, DefinitionsDelta::policies)),
-                Set.copyOf(joined(deltas, DefinitionsDelta::access)),
+                concat(deltas, DefinitionsDelta::vhostsCreated),
+                concat(deltas, DefinitionsDelta::vhostsDeleted),
+                concat(deltas, DefinitionsDelta::exchangesDeclared),
+                concat(deltas, DefinitionsDelta::exchangesDeleted),
+                concat(deltas, DefinitionsDelta::queuesDeclared),
+                concat(deltas, DefinitionsDelta::queuesDeleted),
+                concat(deltas, DefinitionsDelta::bindingsAdded),
+                concat(deltas, DefinitionsDelta::bindingsRemoved),
+                Set.copyOf(concat(deltas, DefinitionsDelta::policies)),
+                Set.copyOf(concat(deltas, DefinitionsDelta::access)),
                 deltas.stream().anyMatch(DefinitionsDelta::hasParameters));
     }
 
-    private static <T> List<T> joined(
-            List<DefinitionsDelta> deltas, Function<DefinitionsDelta, ? extends Collection<T>> part) {
-        return deltas.stream().flatMap(delta -> part.apply(delta).stream()).toList();
+    private static <T> List<T> concat(
+            List<DefinitionsDelta> deltas, Function<DefinitionsDelta, ? extends Collection<T>> accessor) {
+        return deltas.stream().flatMap(delta -> accessor.apply(delta).stream()).toList();
     }
 }

@@ -136,40 +136,40 @@ public final class DefinitionsImage {
     }
 
     public @Nullable PermissionDefinition permission(UserName user, VhostName vhost) {
-        return in(permissions, vhost).get(user);
+        return inVhost(permissions, vhost).get(user);
     }
 
     /** The permissions of all users in a vhost. */
     public Collection<PermissionDefinition> permissions(VhostName vhost) {
-        return in(permissions, vhost).values();
+        return inVhost(permissions, vhost).values();
     }
 
     public @Nullable TopicPermissionDefinition topicPermission(UserName user, VhostName vhost, String exchange) {
-        return in(topicPermissions, vhost).get(new TopicKey(user, exchange));
+        return inVhost(topicPermissions, vhost).get(new TopicKey(user, exchange));
     }
 
     /** The topic permissions of all users in a vhost. */
     public Collection<TopicPermissionDefinition> topicPermissions(VhostName vhost) {
-        return in(topicPermissions, vhost).values();
+        return inVhost(topicPermissions, vhost).values();
     }
 
     /** The policies of a vhost by name. */
     public SortedMap<String, PolicyDefinition> policies(VhostName vhost) {
-        return in(policies, vhost);
+        return inVhost(policies, vhost);
     }
 
     /** The operator policies of a vhost by name. */
     public SortedMap<String, PolicyDefinition> operatorPolicies(VhostName vhost) {
-        return in(operatorPolicies, vhost);
+        return inVhost(operatorPolicies, vhost);
     }
 
     public @Nullable ParameterDefinition parameter(VhostName vhost, String component, String name) {
-        return in(parameters, vhost).get(new ParameterKey(component, name));
+        return inVhost(parameters, vhost).get(new ParameterKey(component, name));
     }
 
     /** The parameters of a vhost, by component and name. */
     public Collection<ParameterDefinition> parameters(VhostName vhost) {
-        return in(parameters, vhost).values();
+        return inVhost(parameters, vhost).values();
     }
 
     /** The parameters of the whole cluster. Values are JSON values. */
@@ -199,32 +199,32 @@ public final class DefinitionsImage {
     }
 
     public @Nullable ExchangeDefinition exchange(ExchangeName name) {
-        return in(exchanges, name.vhost()).get(name.value());
+        return inVhost(exchanges, name.vhost()).get(name.value());
     }
 
     /** The exchanges of a vhost by name, including the predeclared ones. */
     public SortedMap<String, ExchangeDefinition> exchanges(VhostName vhost) {
-        return in(exchanges, vhost);
+        return inVhost(exchanges, vhost);
     }
 
     public @Nullable QueueDefinition queue(QueueName name) {
-        return in(QueueKind.of(name).isInternal() ? internalQueues : queues, name.vhost())
+        return inVhost(QueueKind.of(name).isInternal() ? internalQueues : queues, name.vhost())
                 .get(name.value());
     }
 
     /** The ordinary queues of a vhost by name. */
     public SortedMap<String, QueueDefinition> queues(VhostName vhost) {
-        return in(queues, vhost);
+        return inVhost(queues, vhost);
     }
 
     /** The internal queues of a vhost by name. */
     public SortedMap<String, QueueDefinition> internalQueues(VhostName vhost) {
-        return in(internalQueues, vhost);
+        return inVhost(internalQueues, vhost);
     }
 
     /** The queues of all kinds, for what concerns their replicas and policies. */
     public SortedMap<String, QueueDefinition> allQueues(VhostName vhost) {
-        return in(queues, vhost).plusAll(in(internalQueues, vhost));
+        return inVhost(queues, vhost).plusAll(inVhost(internalQueues, vhost));
     }
 
     /** The owner of an exclusive queue; null for other or unknown queues. */
@@ -239,32 +239,32 @@ public final class DefinitionsImage {
 
     /** The bindings with this exchange as source. The implicit bindings of the default exchange are not included. */
     public NavigableSet<BindingDefinition> bindingsFrom(ExchangeName source) {
-        return from(source);
+        return bindingsBySource(source);
     }
 
     /** The bindings with this queue as destination. */
     public Set<BindingDefinition> bindingsTo(QueueName queue) {
-        return to(new Target(queue.vhost(), Kind.QUEUE, queue.value()));
+        return bindingsByDestination(new Target(queue.vhost(), Kind.QUEUE, queue.value()));
     }
 
     /** The bindings with this exchange as destination. */
     public Set<BindingDefinition> bindingsTo(ExchangeName exchange) {
-        return to(Target.of(exchange));
+        return bindingsByDestination(Target.of(exchange));
     }
 
     public boolean hasBinding(BindingDefinition binding) {
-        return from(binding.source()).contains(binding);
+        return bindingsBySource(binding.source()).contains(binding);
     }
 
-    TreePSet<BindingDefinition> from(ExchangeName source) {
+    TreePSet<BindingDefinition> bindingsBySource(ExchangeName source) {
         return bySource.getOrDefault(source, TreePSet.empty(BindingOrder.INSTANCE));
     }
 
-    TreePSet<BindingDefinition> to(Target target) {
+    TreePSet<BindingDefinition> bindingsByDestination(Target target) {
         return byDestination.getOrDefault(target, TreePSet.empty(BindingOrder.INSTANCE));
     }
 
-    static <K extends Comparable<K>, V> TreePMap<K, V> in(
+    static <K extends Comparable<K>, V> TreePMap<K, V> inVhost(
             TreePMap<VhostName, TreePMap<K, V>> byVhost, VhostName vhost) {
         return byVhost.getOrDefault(vhost, TreePMap.empty());
     }

@@ -8,5 +8,5 @@ public interface DefinitionsListener {
      *
      * @param image the definitions including {@code delta}
      */
-    void changed(DefinitionsDelta delta, DefinitionsImage image);
+    void onChanged(DefinitionsDelta delta, DefinitionsImage image);
 }

@@ -17,7 +17,7 @@ public final class DelayQueue {
     public static final String TYPE = "x-delayed-message";
 
     /** Release 0.3.0 tells a delay queue by this argument, so the queue has it, and no client may give it. */
-    public static final String MARK = "x-leveret-delays";
+    public static final String MARKER_ARGUMENT = "x-leveret-delays";
 
     private static final String PREFIX = QueueKind.DELAY_PREFIX;
 
@@ -28,12 +28,12 @@ public final class DelayQueue {
     }
 
     /** @throws IllegalArgumentException if the name of the exchange is too long for a queue with this prefix */
-    public static QueueName name(ExchangeName exchange) {
+    public static QueueName nameFor(ExchangeName exchange) {
         return new QueueName(exchange.vhost(), PREFIX + exchange.value());
     }
 
     /** The exchange whose messages would wait in a queue of this name; the default exchange for other names. */
-    static ExchangeName exchange(QueueName queue) {
+    static ExchangeName exchangeOf(QueueName queue) {
         String name = queue.value();
         return new ExchangeName(queue.vhost(), name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : "");
     }
@@ -41,7 +41,7 @@ public final class DelayQueue {
     /** The queue for an exchange. It is replicated as a quorum queue, so that delays survive a lost node. */
     public static QueueDefinition of(ExchangeDefinition exchange) {
         return new QueueDefinition(
-                name(exchange.name()),
+                nameFor(exchange.name()),
                 true,
                 false,
                 false,
@@ -50,16 +50,16 @@ public final class DelayQueue {
                         "quorum",
                         "x-dead-letter-exchange",
                         exchange.name().value(),
-                        MARK,
+                        MARKER_ARGUMENT,
                         true));
     }
 
-    public static boolean isOne(QueueDefinition queue) {
+    public static boolean isDelayQueue(QueueDefinition queue) {
         return queue.kind() == QueueKind.DELAY;
     }
 
     /** Whether release 0.3.0 takes the queue for a delay queue. It let clients declare any queue with the mark. */
-    static boolean isMarked(QueueDefinition queue) {
-        return Boolean.TRUE.equals(queue.arguments().get(MARK));
+    static boolean hasMarker(QueueDefinition queue) {
+        return Boolean.TRUE.equals(queue.arguments().get(MARKER_ARGUMENT));
     }
 }

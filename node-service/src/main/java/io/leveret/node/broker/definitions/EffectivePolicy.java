@@ -40,7 +40,7 @@ public record EffectivePolicy(
     }
 
     /** A string of the policy, such as {@code overflow}; null if it is missing. */
-    public @Nullable String text(String key) {
+    public @Nullable String stringValue(String key) {
         return definition.get(key) instanceof String text ? text : null;
     }
 }

@@ -62,82 +62,86 @@ public final class EquivalenceCheck {
     private EquivalenceCheck() {}
 
     /** The arguments that only other types of queues have. */
-    public static Set<String> foreignArguments(boolean isQuorum) {
+    public static Set<String> inapplicableArguments(boolean isQuorum) {
         return isQuorum ? NOT_FOR_QUORUM_QUEUES : NOT_FOR_CLASSIC_QUEUES;
     }
 
     /** The first difference as the text of a 406 error; null if the declaration fits. The owner is not compared. */
-    public static @Nullable String difference(QueueDefinition current, QueueDefinition asked) {
-        String what = " for queue " + current.name();
-        String difference = flag("durable", what, current.isDurable(), asked.isDurable());
+    public static @Nullable String findDifference(QueueDefinition current, QueueDefinition requested) {
+        String objectSuffix = " for queue " + current.name();
+        String difference = compareFlag("durable", objectSuffix, current.isDurable(), requested.isDurable());
         if (difference == null) {
-            difference = flag("auto_delete", what, current.isAutoDelete(), asked.isAutoDelete());
+            difference = compareFlag("auto_delete", objectSuffix, current.isAutoDelete(), requested.isAutoDelete());
         }
         for (int i = 0; difference == null && i < QUEUE_ARGUMENTS.size(); i++) {
-            if (!foreignArguments(current.isQuorum()).contains(QUEUE_ARGUMENTS.get(i))) {
-                difference = argument(QUEUE_ARGUMENTS.get(i), what, current.arguments(), asked.arguments());
+            if (!inapplicableArguments(current.isQuorum()).contains(QUEUE_ARGUMENTS.get(i))) {
+                difference = compareArgument(
+                        QUEUE_ARGUMENTS.get(i), objectSuffix, current.arguments(), requested.arguments());
             }
         }
         return difference;
     }
 
     /** The first difference as the text of a 406 error; null if the declaration fits. */
-    public static @Nullable String difference(ExchangeDefinition current, ExchangeDefinition asked) {
-        String what = " for exchange " + current.name();
-        if (!current.type().equals(asked.type())) {
-            return sentence("type", what, asked.type(), current.type());
+    public static @Nullable String findDifference(ExchangeDefinition current, ExchangeDefinition requested) {
+        String objectSuffix = " for exchange " + current.name();
+        if (!current.type().equals(requested.type())) {
+            return mismatchMessage("type", objectSuffix, requested.type(), current.type());
         }
-        String difference = flag("durable", what, current.isDurable(), asked.isDurable());
+        String difference = compareFlag("durable", objectSuffix, current.isDurable(), requested.isDurable());
         if (difference == null) {
-            difference = flag("auto_delete", what, current.isAutoDelete(), asked.isAutoDelete());
+            difference = compareFlag("auto_delete", objectSuffix, current.isAutoDelete(), requested.isAutoDelete());
         }
         if (difference == null) {
-            difference = flag("internal", what, current.isInternal(), asked.isInternal());
+            difference = compareFlag("internal", objectSuffix, current.isInternal(), requested.isInternal());
         }
         return difference != null
                 ? difference
-                : argument("alternate-exchange", what, current.arguments(), asked.arguments());
+                : compareArgument("alternate-exchange", objectSuffix, current.arguments(), requested.arguments());
     }
 
-    private static @Nullable String flag(String name, String what, boolean current, boolean asked) {
-        return current == asked ? null : sentence(name, what, Boolean.toString(asked), Boolean.toString(current));
+    private static @Nullable String compareFlag(String name, String objectSuffix, boolean current, boolean requested) {
+        return current == requested
+                ? null
+                : mismatchMessage(name, objectSuffix, Boolean.toString(requested), Boolean.toString(current));
     }
 
-    private static String sentence(String name, String what, String asked, String current) {
-        return "inequivalent arg '" + name + "'" + what + ": received '" + asked + "' but current is '" + current + "'";
+    private static String mismatchMessage(String name, String objectSuffix, String requested, String current) {
+        return "inequivalent arg '" + name + "'" + objectSuffix + ": received '" + requested + "' but current is '"
+                + current + "'";
     }
 
-    private static @Nullable String argument(
-            String name, String what, Map<String, Object> current, Map<String, Object> asked) {
-        Object now = current.get(name);
-        Object then = asked.get(name);
-        if (isSame(now, then) || isSameType(name, now, then)) {
+    private static @Nullable String compareArgument(
+            String name, String objectSuffix, Map<String, Object> current, Map<String, Object> requested) {
+        Object currentValue = current.get(name);
+        Object requestedValue = requested.get(name);
+        if (isSame(currentValue, requestedValue) || isSameQueueType(name, currentValue, requestedValue)) {
             return null;
         }
-        if (now != null && then != null) {
-            return sentence(name, what, text(then), text(now));
+        if (currentValue != null && requestedValue != null) {
+            return mismatchMessage(name, objectSuffix, format(requestedValue), format(currentValue));
         }
-        return "inequivalent arg '" + name + "'" + what + ": received " + described(then) + " but current is "
-                + described(now);
+        return "inequivalent arg '" + name + "'" + objectSuffix + ": received " + describe(requestedValue)
+                + " but current is " + describe(currentValue);
     }
 
-    private static String described(@Nullable Object value) {
+    private static String describe(@Nullable Object value) {
         return value == null
                 ? "none"
-                : "the value '" + text(value) + "' of type '" + FieldTableCodec.typeName(value) + "'";
+                : "the value '" + format(value) + "' of type '" + FieldTableCodec.typeName(value) + "'";
     }
 
     /** The metadata keep a refusal, so its text has nothing that differs between nodes: no address and no time zone. */
-    private static String text(@Nullable Object value) {
+    private static String format(@Nullable Object value) {
         if (value instanceof byte[] bytes) {
             return new String(bytes, StandardCharsets.UTF_8);
         } else if (value instanceof Date time) {
             return time.toInstant().toString();
         } else if (value instanceof List<?> list) {
-            return list.stream().map(EquivalenceCheck::text).toList().toString();
+            return list.stream().map(EquivalenceCheck::format).toList().toString();
         } else if (value instanceof Map<?, ?> table) {
             Map<String, String> sorted = new TreeMap<>();
-            table.forEach((key, each) -> sorted.put(String.valueOf(key), text(each)));
+            table.forEach((key, element) -> sorted.put(String.valueOf(key), format(element)));
             return sorted.toString();
         }
         return String.valueOf(value);
@@ -151,7 +155,7 @@ public final class EquivalenceCheck {
     }
 
     /** A missing x-queue-type means classic. */
-    private static boolean isSameType(String name, @Nullable Object a, @Nullable Object b) {
+    private static boolean isSameQueueType(String name, @Nullable Object a, @Nullable Object b) {
         return name.equals(QUEUE_TYPE)
                 && Objects.requireNonNullElse(a, CLASSIC).equals(Objects.requireNonNullElse(b, CLASSIC));
     }

@@ -24,7 +24,7 @@ final class FieldValueCodec {
      * The maximum depth. A table inside a table takes two levels, so clients can use every depth that {@link
      * FieldTableCodec} allows. The same holds for JSON from the control API.
      */
-    private static final int NESTING_MAX = 2 * FieldTableCodec.DEPTH_MAX + 2;
+    private static final int MAX_NESTING = 2 * FieldTableCodec.MAX_DEPTH + 2;
 
     private static final int NULL = 0;
     private static final int FALSE = 1;
@@ -44,7 +44,7 @@ final class FieldValueCodec {
 
     private FieldValueCodec() {}
 
-    static byte[] encoded(Map<String, ?> table) {
+    static byte[] encode(Map<String, ?> table) {
         RecordWriter out = new RecordWriter();
         writeTable(out, table);
         return out.toByteArray();
@@ -62,7 +62,7 @@ final class FieldValueCodec {
         checkDepth(depth);
         TreeMap<String, @Nullable Object> sorted = new TreeMap<>();
         table.forEach((key, value) -> sorted.put((String) key, value));
-        out.putVar(sorted.size());
+        out.putVarint(sorted.size());
         sorted.forEach((key, value) -> {
             out.putText(key);
             write(out, value, depth + 1);
@@ -88,7 +88,7 @@ final class FieldValueCodec {
             out.putBytes(bytes);
         } else if (value instanceof List<?> list) {
             out.putByte(LIST);
-            out.putVar(list.size());
+            out.putVarint(list.size());
             list.forEach(each -> write(out, each, depth + 1));
         } else if (value instanceof Map<?, ?> map) {
             out.putByte(TABLE);
@@ -198,8 +198,8 @@ final class FieldValueCodec {
     }
 
     private static void checkDepth(int depth) {
-        if (depth > NESTING_MAX) {
-            throw new CodecException("values nested deeper than " + NESTING_MAX);
+        if (depth > MAX_NESTING) {
+            throw new CodecException("values nested deeper than " + MAX_NESTING);
         }
     }
 }

@@ -22,8 +22,8 @@ public final class HeapEstimate {
                 bytes += of(each);
             }
         } else if (value instanceof Map<?, ?> table) {
-            for (Map.Entry<?, ?> each : table.entrySet()) {
-                bytes += OBJECT_BYTES + of(each.getKey()) + of(each.getValue());
+            for (Map.Entry<?, ?> entry : table.entrySet()) {
+                bytes += OBJECT_BYTES + of(entry.getKey()) + of(entry.getValue());
             }
         }
         return bytes;

@@ -29,26 +29,26 @@ public final class ImageCodec {
         out.putByte(VERSION);
         out.putList(image.vhosts.values(), DefinitionCodec::write);
         out.putList(image.users.values(), DefinitionCodec::write);
-        out.putList(image.userLimits.entrySet(), (to, entry) -> {
-            to.putText(entry.getKey().value());
-            FieldValueCodec.writeTable(to, entry.getValue());
+        out.putList(image.userLimits.entrySet(), (writer, entry) -> {
+            writer.putText(entry.getKey().value());
+            FieldValueCodec.writeTable(writer, entry.getValue());
         });
-        nested(out, image.permissions, DefinitionCodec::write);
-        nested(out, image.topicPermissions, DefinitionCodec::write);
-        nested(out, image.policies, DefinitionCodec::write);
-        nested(out, image.operatorPolicies, DefinitionCodec::write);
+        writeByVhost(out, image.permissions, DefinitionCodec::write);
+        writeByVhost(out, image.topicPermissions, DefinitionCodec::write);
+        writeByVhost(out, image.policies, DefinitionCodec::write);
+        writeByVhost(out, image.operatorPolicies, DefinitionCodec::write);
         out.putList(InternalStateCodec.storedParameters(image), DefinitionCodec::write);
-        out.putList(InternalStateCodec.storedGlobals(image), (to, global) -> {
-            to.putText(global.name());
-            FieldValueCodec.write(to, global.value());
+        out.putList(InternalStateCodec.storedGlobals(image), (writer, global) -> {
+            writer.putText(global.name());
+            FieldValueCodec.write(writer, global.value());
         });
-        nested(out, image.exchanges, DefinitionCodec::write);
+        writeByVhost(out, image.exchanges, DefinitionCodec::write);
         List<QueueDefinition> queues = image.vhosts.keySet().stream()
                 .flatMap(vhost -> image.allQueues(vhost).values().stream())
                 .toList();
-        out.putList(queues, (to, queue) -> {
-            DefinitionCodec.write(to, queue);
-            DefinitionCodec.write(to, image.owners.get(queue.name()));
+        out.putList(queues, (writer, queue) -> {
+            DefinitionCodec.write(writer, queue);
+            DefinitionCodec.write(writer, image.owners.get(queue.name()));
         });
         out.putList(image.bySource.values().stream().flatMap(Collection::stream).toList(), DefinitionCodec::write);
     }
@@ -59,66 +59,73 @@ public final class ImageCodec {
      * @throws CodecException if the bytes are not a valid image
      */
     public static DefinitionsImage read(RecordReader in) {
-        return read(in, DefinitionCodec::parameter);
+        return read(in, DefinitionCodec::readParameter);
     }
 
     /** The same for an image that release 0.1.0 has written. */
-    public static DefinitionsImage readFormatOne(RecordReader in) {
-        return read(in, DefinitionCodec::parameterOfFormatOne);
+    public static DefinitionsImage readV1(RecordReader in) {
+        return read(in, DefinitionCodec::readParameterV1);
     }
 
-    private static DefinitionsImage read(RecordReader in, Function<RecordReader, ParameterDefinition> parameter) {
+    private static DefinitionsImage read(RecordReader in, Function<RecordReader, ParameterDefinition> parameterReader) {
         int version = in.getByte();
         if (version != VERSION) {
             throw CodecException.unknown("definitions of version", version);
         }
         try {
-            return readFields(in, parameter);
+            return readFields(in, parameterReader);
         } catch (IllegalArgumentException e) {
             throw new CodecException("invalid value in a definition", e);
         }
     }
 
-    private static DefinitionsImage readFields(RecordReader in, Function<RecordReader, ParameterDefinition> parameter) {
+    private static DefinitionsImage readFields(
+            RecordReader in, Function<RecordReader, ParameterDefinition> parameterReader) {
         ImageEdit edit = new ImageEdit();
-        all(in, DefinitionCodec::vhost, each -> edit.vhosts = edit.vhosts.plus(each.name(), each));
-        all(in, DefinitionCodec::user, each -> edit.users = edit.users.plus(each.name(), each));
-        all(
+        readEach(in, DefinitionCodec::readVhost, vhost -> edit.vhosts = edit.vhosts.plus(vhost.name(), vhost));
+        readEach(in, DefinitionCodec::readUser, user -> edit.users = edit.users.plus(user.name(), user));
+        readEach(
                 in,
-                from -> Map.entry(new UserName(from.getText()), FieldValueCodec.readTable(from)),
-                each -> edit.userLimits = edit.userLimits.plus(each.getKey(), each.getValue()));
-        all(
+                reader -> Map.entry(new UserName(reader.getText()), FieldValueCodec.readTable(reader)),
+                entry -> edit.userLimits = edit.userLimits.plus(entry.getKey(), entry.getValue()));
+        readEach(
                 in,
-                DefinitionCodec::permission,
-                each -> edit.permissions = ImageEdit.plus(edit.permissions, each.vhost(), each.user(), each));
-        all(in, DefinitionCodec::topicPermission, each -> {
-            TopicKey key = new TopicKey(each.user(), each.exchange());
-            edit.topicPermissions = ImageEdit.plus(edit.topicPermissions, each.vhost(), key, each);
+                DefinitionCodec::readPermission,
+                permission -> edit.permissions =
+                        ImageEdit.plus(edit.permissions, permission.vhost(), permission.user(), permission));
+        readEach(in, DefinitionCodec::readTopicPermission, permission -> {
+            TopicKey key = new TopicKey(permission.user(), permission.exchange());
+            edit.topicPermissions = ImageEdit.plus(edit.topicPermissions, permission.vhost(), key, permission);
         });
-        all(
+        readEach(
                 in,
-                DefinitionCodec::policy,
-                each -> edit.policies = ImageEdit.plus(edit.policies, each.vhost(), each.name(), each));
-        all(
+                DefinitionCodec::readPolicy,
+                policy -> edit.policies = ImageEdit.plus(edit.policies, policy.vhost(), policy.name(), policy));
+        readEach(
                 in,
-                DefinitionCodec::policy,
-                each -> edit.operatorPolicies = ImageEdit.plus(edit.operatorPolicies, each.vhost(), each.name(), each));
-        all(in, parameter, each -> InternalStateCodec.put(each).perform(edit));
-        all(
+                DefinitionCodec::readPolicy,
+                policy -> edit.operatorPolicies =
+                        ImageEdit.plus(edit.operatorPolicies, policy.vhost(), policy.name(), policy));
+        readEach(
                 in,
-                from -> InternalStateCodec.global(from.getText(), DefinitionCodec.present(from)),
-                each -> each.perform(edit));
-        all(in, DefinitionCodec::exchange, edit::addExchange);
-        edit.completePredeclared();
-        all(
+                parameterReader,
+                parameter -> InternalStateCodec.decodePut(parameter).perform(edit));
+        readEach(
                 in,
-                from -> new DefinitionChange.DeclareQueue(DefinitionCodec.queue(from), DefinitionCodec.owner(from)),
-                each -> edit.addQueue(each.queue(), each.owner()));
-        all(in, DefinitionCodec::binding, edit::addBinding);
+                reader -> InternalStateCodec.decodeGlobal(reader.getText(), DefinitionCodec.readRequiredValue(reader)),
+                change -> change.perform(edit));
+        readEach(in, DefinitionCodec::readExchange, edit::addExchange);
+        edit.addMissingPredeclaredExchanges();
+        readEach(
+                in,
+                reader -> new DefinitionChange.DeclareQueue(
+                        DefinitionCodec.readQueue(reader), DefinitionCodec.readOwner(reader)),
+                queue -> edit.addQueue(queue.queue(), queue.owner()));
+        readEach(in, DefinitionCodec::readBinding, edit::addBinding);
         return edit.image();
     }
 
-    private static <K, T> void nested(
+    private static <K, T> void writeByVhost(
             RecordWriter out, TreePMap<VhostName, TreePMap<K, T>> byVhost, BiConsumer<RecordWriter, T> write) {
         out.putList(
                 byVhost.values().stream()
@@ -127,10 +134,10 @@ public final class ImageCodec {
                 write);
     }
 
-    private static <T> void all(RecordReader in, Function<RecordReader, T> read, Consumer<T> add) {
+    private static <T> void readEach(RecordReader in, Function<RecordReader, T> read, Consumer<T> consumer) {
         int count = in.getCount();
         for (int i = 0; i < count; i++) {
-            add.accept(read.apply(in));
+            consumer.accept(read.apply(in));
         }
     }
 }

@@ -60,32 +60,32 @@ final class ImageEdit {
     private final List<BindingDefinition> bindingsAdded = new ArrayList<>();
     private final List<BindingDefinition> bindingsRemoved = new ArrayList<>();
     /** Auto-delete exchanges that have lost their last binding. A chain of them can be deeper than any stack. */
-    private final Deque<ExchangeName> unbound = new ArrayDeque<>();
+    private final Deque<ExchangeName> unboundExchanges = new ArrayDeque<>();
 
     final Set<VhostName> policiesChanged = new LinkedHashSet<>();
     final Set<UserName> accessChanged = new LinkedHashSet<>();
-    boolean hasParameters;
+    boolean parametersChanged;
 
     /** Starts with an empty image. */
     ImageEdit() {}
 
-    ImageEdit(DefinitionsImage from) {
-        vhosts = from.vhosts;
-        users = from.users;
-        userLimits = from.userLimits;
-        permissions = from.permissions;
-        topicPermissions = from.topicPermissions;
-        policies = from.policies;
-        operatorPolicies = from.operatorPolicies;
-        parameters = from.parameters;
-        globalParameters = from.globalParameters;
-        internal = from.internal;
-        exchanges = from.exchanges;
-        queues = from.queues;
-        internalQueues = from.internalQueues;
-        owners = from.owners;
-        bySource = from.bySource;
-        byDestination = from.byDestination;
+    ImageEdit(DefinitionsImage base) {
+        vhosts = base.vhosts;
+        users = base.users;
+        userLimits = base.userLimits;
+        permissions = base.permissions;
+        topicPermissions = base.topicPermissions;
+        policies = base.policies;
+        operatorPolicies = base.operatorPolicies;
+        parameters = base.parameters;
+        globalParameters = base.globalParameters;
+        internal = base.internal;
+        exchanges = base.exchanges;
+        queues = base.queues;
+        internalQueues = base.internalQueues;
+        owners = base.owners;
+        bySource = base.bySource;
+        byDestination = base.byDestination;
     }
 
     DefinitionsImage image() {
@@ -105,7 +105,7 @@ final class ImageEdit {
                 List.copyOf(bindingsRemoved),
                 Set.copyOf(policiesChanged),
                 Set.copyOf(accessChanged),
-                hasParameters);
+                parametersChanged);
     }
 
     void createVhost(VhostDefinition vhost) {
@@ -115,26 +115,30 @@ final class ImageEdit {
     }
 
     /** Adds the predeclared exchanges that vhosts lack, because an earlier version has created them. */
-    void completePredeclared() {
+    void addMissingPredeclaredExchanges() {
         for (VhostName vhost : vhosts.keySet()) {
             PredeclaredExchanges.of(vhost).stream()
-                    .filter(each -> exchange(each.name()) == null)
+                    .filter(exchange -> exchange(exchange.name()) == null)
                     .forEach(this::addExchange);
         }
     }
 
     void deleteVhost(VhostName name) {
-        in(queues, name).plusAll(in(internalQueues, name)).values().forEach(queue -> deleteQueue(queue.name()));
+        inVhost(queues, name)
+                .plusAll(inVhost(internalQueues, name))
+                .values()
+                .forEach(queue -> deleteQueue(queue.name()));
         // The deletion of an earlier exchange may have deleted this one, too.
-        for (ExchangeDefinition exchange : DefinitionsImage.in(exchanges, name).values()) {
+        for (ExchangeDefinition exchange :
+                DefinitionsImage.inVhost(exchanges, name).values()) {
             deleteExchange(exchange.name());
         }
-        in(permissions, name).values().forEach(each -> accessChanged.add(each.user()));
-        in(topicPermissions, name).values().forEach(each -> accessChanged.add(each.user()));
+        inVhost(permissions, name).values().forEach(permission -> accessChanged.add(permission.user()));
+        inVhost(topicPermissions, name).values().forEach(permission -> accessChanged.add(permission.user()));
         if (policies.containsKey(name) || operatorPolicies.containsKey(name)) {
             policiesChanged.add(name);
         }
-        hasParameters |= parameters.containsKey(name);
+        parametersChanged |= parameters.containsKey(name);
         permissions = permissions.minus(name);
         topicPermissions = topicPermissions.minus(name);
         policies = policies.minus(name);
@@ -150,7 +154,7 @@ final class ImageEdit {
         userLimits = userLimits.minus(name);
         for (VhostName vhost : vhosts.keySet()) {
             permissions = minus(permissions, vhost, name);
-            for (TopicKey key : in(topicPermissions, vhost).keySet()) {
+            for (TopicKey key : inVhost(topicPermissions, vhost).keySet()) {
                 if (key.user().equals(name)) {
                     topicPermissions = minus(topicPermissions, vhost, key);
                 }
@@ -161,23 +165,23 @@ final class ImageEdit {
 
     @Nullable
     ExchangeDefinition exchange(ExchangeName name) {
-        return in(exchanges, name.vhost()).get(name.value());
+        return inVhost(exchanges, name.vhost()).get(name.value());
     }
 
     @Nullable
     QueueDefinition queue(QueueName name) {
-        return queuesLike(name.vhost(), name.value()).get(name.value());
+        return queuesOfSameKind(name.vhost(), name.value()).get(name.value());
     }
 
     /** The ordinary or the internal queues of a vhost, as the name says. */
-    private TreePMap<String, QueueDefinition> queuesLike(VhostName vhost, String name) {
-        return in(QueueKind.of(name).isInternal() ? internalQueues : queues, vhost);
+    private TreePMap<String, QueueDefinition> queuesOfSameKind(VhostName vhost, String name) {
+        return inVhost(QueueKind.of(name).isInternal() ? internalQueues : queues, vhost);
     }
 
     boolean exists(Target target) {
         return target.kind() == Kind.QUEUE
-                ? queuesLike(target.vhost(), target.name()).containsKey(target.name())
-                : in(exchanges, target.vhost()).containsKey(target.name());
+                ? queuesOfSameKind(target.vhost(), target.name()).containsKey(target.name())
+                : inVhost(exchanges, target.vhost()).containsKey(target.name());
     }
 
     void addExchange(ExchangeDefinition exchange) {
@@ -188,11 +192,11 @@ final class ImageEdit {
     /** Deletes an exchange with all its bindings, and auto-delete exchanges that thereby lose their last binding. */
     void deleteExchange(ExchangeName name) {
         dropExchange(name);
-        dropUnbound();
+        dropUnboundExchanges();
     }
 
-    private void dropUnbound() {
-        for (ExchangeName next = unbound.poll(); next != null; next = unbound.poll()) {
+    private void dropUnboundExchanges() {
+        for (ExchangeName next = unboundExchanges.poll(); next != null; next = unboundExchanges.poll()) {
             dropExchange(next);
         }
     }
@@ -207,7 +211,7 @@ final class ImageEdit {
         bindingsFrom(name).forEach(this::dropBinding);
         bindingsTo(Target.of(name)).forEach(this::dropBinding);
         if (DelayQueue.isNeededBy(exchange)) {
-            dropQueue(DelayQueue.name(name));
+            dropQueue(DelayQueue.nameFor(name));
         }
     }
 
@@ -230,9 +234,9 @@ final class ImageEdit {
      * @return false if there is no such queue
      */
     boolean deleteQueue(QueueName name) {
-        boolean wasThere = dropQueue(name);
-        dropUnbound();
-        return wasThere;
+        boolean existed = dropQueue(name);
+        dropUnboundExchanges();
+        return existed;
     }
 
     private boolean dropQueue(QueueName name) {
@@ -262,12 +266,12 @@ final class ImageEdit {
      * @return false if it exists already
      */
     boolean addBinding(BindingDefinition binding) {
-        TreePSet<BindingDefinition> from = bindingsFrom(binding.source());
-        if (from.contains(binding)) {
+        TreePSet<BindingDefinition> sourceBindings = bindingsFrom(binding.source());
+        if (sourceBindings.contains(binding)) {
             return false;
         }
         Target target = Target.of(binding);
-        bySource = bySource.plus(binding.source(), from.plus(binding));
+        bySource = bySource.plus(binding.source(), sourceBindings.plus(binding));
         byDestination = byDestination.plus(target, bindingsTo(target).plus(binding));
         bindingsAdded.add(binding);
         return true;
@@ -279,42 +283,46 @@ final class ImageEdit {
      * @return false if there is no such binding
      */
     boolean removeBinding(BindingDefinition binding) {
-        boolean wasThere = dropBinding(binding);
-        dropUnbound();
-        return wasThere;
+        boolean existed = dropBinding(binding);
+        dropUnboundExchanges();
+        return existed;
     }
 
     private boolean dropBinding(BindingDefinition binding) {
-        TreePSet<BindingDefinition> from = bindingsFrom(binding.source());
-        if (!from.contains(binding)) {
+        TreePSet<BindingDefinition> sourceBindings = bindingsFrom(binding.source());
+        if (!sourceBindings.contains(binding)) {
             return false;
         }
         Target target = Target.of(binding);
-        TreePSet<BindingDefinition> fromLeft = from.minus(binding);
-        TreePSet<BindingDefinition> toLeft = bindingsTo(target).minus(binding);
-        bySource = fromLeft.isEmpty() ? bySource.minus(binding.source()) : bySource.plus(binding.source(), fromLeft);
-        byDestination = toLeft.isEmpty() ? byDestination.minus(target) : byDestination.plus(target, toLeft);
+        TreePSet<BindingDefinition> remainingFromSource = sourceBindings.minus(binding);
+        TreePSet<BindingDefinition> remainingToDestination = bindingsTo(target).minus(binding);
+        bySource = remainingFromSource.isEmpty()
+                ? bySource.minus(binding.source())
+                : bySource.plus(binding.source(), remainingFromSource);
+        byDestination = remainingToDestination.isEmpty()
+                ? byDestination.minus(target)
+                : byDestination.plus(target, remainingToDestination);
         bindingsRemoved.add(binding);
         ExchangeDefinition source = exchange(binding.source());
-        if (source != null && source.isAutoDelete() && fromLeft.isEmpty()) {
-            unbound.add(source.name());
+        if (source != null && source.isAutoDelete() && remainingFromSource.isEmpty()) {
+            unboundExchanges.add(source.name());
         }
         return true;
     }
 
-    static <K extends Comparable<K>, V> TreePMap<K, V> in(
+    static <K extends Comparable<K>, V> TreePMap<K, V> inVhost(
             TreePMap<VhostName, TreePMap<K, V>> byVhost, VhostName vhost) {
-        return DefinitionsImage.in(byVhost, vhost);
+        return DefinitionsImage.inVhost(byVhost, vhost);
     }
 
     static <K extends Comparable<K>, V> TreePMap<VhostName, TreePMap<K, V>> plus(
             TreePMap<VhostName, TreePMap<K, V>> byVhost, VhostName vhost, K key, V value) {
-        return byVhost.plus(vhost, in(byVhost, vhost).plus(key, value));
+        return byVhost.plus(vhost, inVhost(byVhost, vhost).plus(key, value));
     }
 
     static <K extends Comparable<K>, V> TreePMap<VhostName, TreePMap<K, V>> minus(
             TreePMap<VhostName, TreePMap<K, V>> byVhost, VhostName vhost, K key) {
-        TreePMap<K, V> left = in(byVhost, vhost).minus(key);
-        return left.isEmpty() ? byVhost.minus(vhost) : byVhost.plus(vhost, left);
+        TreePMap<K, V> remaining = inVhost(byVhost, vhost).minus(key);
+        return remaining.isEmpty() ? byVhost.minus(vhost) : byVhost.plus(vhost, remaining);
     }
 }

@@ -32,9 +32,9 @@ public record InternalState(
             List<String> features,
             @Nullable String zone) {}
 
-    InternalState withFlag(String flag, boolean isOn) {
+    InternalState withFlag(String flag, boolean isEnabled) {
         return new InternalState(
-                isOn ? featureFlags.plus(flag) : featureFlags.minus(flag),
+                isEnabled ? featureFlags.plus(flag) : featureFlags.minus(flag),
                 releases,
                 migration,
                 vhostSettings,
@@ -42,23 +42,25 @@ public record InternalState(
     }
 
     InternalState withRelease(String node, @Nullable Release release) {
-        return new InternalState(featureFlags, with(releases, node, release), migration, vhostSettings, replications);
+        return new InternalState(
+                featureFlags, putOrRemove(releases, node, release), migration, vhostSettings, replications);
     }
 
-    InternalState withMigration(@Nullable Migration next) {
-        return new InternalState(featureFlags, releases, next, vhostSettings, replications);
+    InternalState withMigration(@Nullable Migration newMigration) {
+        return new InternalState(featureFlags, releases, newMigration, vhostSettings, replications);
     }
 
     InternalState withSettings(VhostName vhost, @Nullable VhostSettings settings) {
-        return new InternalState(featureFlags, releases, migration, with(vhostSettings, vhost, settings), replications);
+        return new InternalState(
+                featureFlags, releases, migration, putOrRemove(vhostSettings, vhost, settings), replications);
     }
 
     InternalState withReplication(VhostName vhost, @Nullable VhostReplicationState replication) {
         return new InternalState(
-                featureFlags, releases, migration, vhostSettings, with(replications, vhost, replication));
+                featureFlags, releases, migration, vhostSettings, putOrRemove(replications, vhost, replication));
     }
 
-    private static <K, V> TreePMap<K, V> with(TreePMap<K, V> map, K key, @Nullable V value) {
+    private static <K, V> TreePMap<K, V> putOrRemove(TreePMap<K, V> map, K key, @Nullable V value) {
         return value == null ? map.minus(key) : map.plus(key, value);
     }
 }

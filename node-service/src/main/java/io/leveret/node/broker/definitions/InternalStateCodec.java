@@ -52,31 +52,31 @@ final class InternalStateCodec {
     private InternalStateCodec() {}
 
     /** The change that a stored parameter stands for. */
-    static DefinitionChange put(ParameterDefinition stored) {
-        if (ReservedNames.has(stored.component(), stored.name())
+    static DefinitionChange decodePut(ParameterDefinition stored) {
+        if (ReservedNames.isReserved(stored.component(), stored.name())
                 && stored.name().equals(ReservedNames.REPLICATION)) {
-            return new DefinitionChange.SetReplication(stored.vhost(), replication(table(stored.value())));
+            return new DefinitionChange.SetReplication(stored.vhost(), decodeReplication(asTable(stored.value())));
         }
-        return ReservedNames.has(stored.component(), stored.name())
-                ? new SetVhostSettings(stored.vhost(), settings(table(stored.value())))
+        return ReservedNames.isReserved(stored.component(), stored.name())
+                ? new SetVhostSettings(stored.vhost(), decodeSettings(asTable(stored.value())))
                 : new PutParameter(stored);
     }
 
-    static DefinitionChange delete(VhostName vhost, String component, String name) {
-        return ReservedNames.has(component, name)
+    static DefinitionChange decodeDelete(VhostName vhost, String component, String name) {
+        return ReservedNames.isReserved(component, name)
                 ? new SetVhostSettings(vhost, null)
                 : new DeleteParameter(vhost, component, name);
     }
 
     /** The change that a stored global parameter stands for. @param value null for its deletion */
-    static DefinitionChange global(String name, @Nullable Object value) {
+    static DefinitionChange decodeGlobal(String name, @Nullable Object value) {
         if (name.startsWith(ReservedNames.FLAG_PREFIX)) {
             return new SetFeatureFlag(name.substring(ReservedNames.FLAG_PREFIX.length()), value != null);
         } else if (name.startsWith(ReservedNames.RELEASE_PREFIX)) {
             String node = name.substring(ReservedNames.RELEASE_PREFIX.length());
-            return new SetRelease(node, value == null ? null : release(table(value)));
+            return new SetRelease(node, value == null ? null : decodeRelease(asTable(value)));
         } else if (name.equals(ReservedNames.MIGRATION)) {
-            return new SetMigration(value instanceof Map<?, ?> table ? migration(table) : null);
+            return new SetMigration(value instanceof Map<?, ?> table ? decodeMigration(table) : null);
         }
         return value == null ? new DeleteGlobalParameter(name) : new PutGlobalParameter(name, value);
     }
@@ -84,11 +84,11 @@ final class InternalStateCodec {
     /** A global parameter as it is stored. @param value null for its deletion */
     record StoredGlobal(String name, @Nullable Object value) {}
 
-    static StoredGlobal stored(SetFeatureFlag change) {
-        return new StoredGlobal(ReservedNames.FLAG_PREFIX + change.flag(), change.isOn() ? Boolean.TRUE : null);
+    static StoredGlobal encode(SetFeatureFlag change) {
+        return new StoredGlobal(ReservedNames.FLAG_PREFIX + change.flag(), change.isEnabled() ? Boolean.TRUE : null);
     }
 
-    static StoredGlobal stored(SetRelease change) {
+    static StoredGlobal encode(SetRelease change) {
         Release release = change.release();
         String name = ReservedNames.RELEASE_PREFIX + change.node();
         if (release == null) {
@@ -103,7 +103,7 @@ final class InternalStateCodec {
         return new StoredGlobal(name, value);
     }
 
-    static StoredGlobal stored(SetMigration change) {
+    static StoredGlobal encode(SetMigration change) {
         Migration migration = change.migration();
         if (migration == null) {
             return new StoredGlobal(ReservedNames.MIGRATION, null);
@@ -111,10 +111,10 @@ final class InternalStateCodec {
         Map<String, Object> value = new HashMap<>(Map.of(
                 SOURCE, migration.source(),
                 BROKERS, migration.brokers(),
-                IS_BACK, migration.isBack(),
+                IS_BACK, migration.isReverse(),
                 DRAINING, migration.draining(),
                 STARTED_AT, migration.startedAtMillis(),
-                HELD, migration.held()));
+                HELD, migration.deferredParameters()));
         Creator author = migration.author();
         if (author != null) {
             value.put(AUTHOR, author.name().value());
@@ -127,7 +127,7 @@ final class InternalStateCodec {
         return new StoredGlobal(ReservedNames.MIGRATION, value);
     }
 
-    static ParameterDefinition stored(VhostName vhost, VhostSettings settings) {
+    static ParameterDefinition encode(VhostName vhost, VhostSettings settings) {
         String type = settings.defaultQueueType();
         Map<String, Object> value = new HashMap<>(Map.of(TRACING, settings.isTraced()));
         if (type != null) {
@@ -139,8 +139,8 @@ final class InternalStateCodec {
         return new ParameterDefinition(vhost, ReservedNames.SETTINGS_COMPONENT, ReservedNames.SETTINGS, value, null);
     }
 
-    static ParameterDefinition stored(VhostName vhost, VhostReplicationState replication) {
-        VhostReplicationState.ReplicationProgress copied = replication.copied();
+    static ParameterDefinition encode(VhostName vhost, VhostReplicationState replication) {
+        VhostReplicationState.ReplicationProgress replicationProgress = replication.progress();
         Map<String, Object> value = new HashMap<>(Map.of(
                 "revision",
                 replication.revision(),
@@ -156,140 +156,143 @@ final class InternalStateCodec {
                 replication.epochBase(),
                 "users",
                 replication.users()));
-        value.put("copied-until", copied.untilMillis());
-        value.put("active-base", copied.activeBase());
-        value.put("active-index", copied.activeIndex());
-        value.put("active-revision", copied.activeRevision());
-        ReplicationLineage history = replication.history();
-        if (!history.equals(ReplicationLineage.NONE)) {
+        value.put("copied-until", replicationProgress.untilMillis());
+        value.put("active-base", replicationProgress.activeBase());
+        value.put("active-index", replicationProgress.activeIndex());
+        value.put("active-revision", replicationProgress.activeRevision());
+        ReplicationLineage replicationLineage = replication.history();
+        if (!replicationLineage.equals(ReplicationLineage.NONE)) {
             value.put(
                     HISTORY,
                     Map.of(
                             "follower",
-                            history.follower(),
+                            replicationLineage.follower(),
                             "mark",
-                            history.mark(),
+                            replicationLineage.mark(),
                             "checked-index",
-                            history.checkedIndex(),
+                            replicationLineage.checkedIndex(),
                             "promoted",
-                            history.isPromoted(),
+                            replicationLineage.isPromoted(),
                             "marks",
-                            history.marks()));
+                            replicationLineage.marks()));
         }
         return new ParameterDefinition(vhost, ReservedNames.SETTINGS_COMPONENT, ReservedNames.REPLICATION, value, null);
     }
 
-    private static VhostReplicationState replication(Map<?, ?> value) {
+    private static VhostReplicationState decodeReplication(Map<?, ?> value) {
         return new VhostReplicationState(
-                number(value, "revision"),
+                longField(value, "revision"),
                 Stream.of(VhostReplicationState.Role.values())
-                        .filter(each -> each.name().equals(value.get("role")))
+                        .filter(role -> role.name().equals(value.get("role")))
                         .findFirst()
                         .orElse(VhostReplicationState.Role.ACTIVE),
-                new VhostReplicationState.Pair(value.get("pair") instanceof String id ? id : "", number(value, "term")),
-                texts(value, SOURCE),
-                number(value, "epoch-base"),
+                new VhostReplicationState.Pair(
+                        value.get("pair") instanceof String id ? id : "", longField(value, "term")),
+                stringListField(value, SOURCE),
+                longField(value, "epoch-base"),
                 new VhostReplicationState.ReplicationProgress(
-                        number(value, "copied-until"),
-                        number(value, "active-base"),
-                        number(value, "active-index"),
-                        number(value, "active-revision")),
-                texts(value, "users"),
-                history(table(value.get(HISTORY))));
+                        longField(value, "copied-until"),
+                        longField(value, "active-base"),
+                        longField(value, "active-index"),
+                        longField(value, "active-revision")),
+                stringListField(value, "users"),
+                decodeHistory(asTable(value.get(HISTORY))));
     }
 
-    private static ReplicationLineage history(Map<?, ?> value) {
-        Map<?, ?> stored = table(value.get("marks"));
+    private static ReplicationLineage decodeHistory(Map<?, ?> value) {
+        Map<?, ?> storedMarks = asTable(value.get("marks"));
         Map<String, Long> marks = new HashMap<>();
-        stored.keySet().stream().map(String::valueOf).forEach(name -> marks.put(name, number(stored, name)));
+        storedMarks.keySet().stream()
+                .map(String::valueOf)
+                .forEach(name -> marks.put(name, longField(storedMarks, name)));
         return new ReplicationLineage(
                 value.get("follower") instanceof String name ? name : "",
-                number(value, "mark"),
-                number(value, "checked-index"),
+                longField(value, "mark"),
+                longField(value, "checked-index"),
                 Boolean.TRUE.equals(value.get("promoted")),
                 Map.copyOf(marks));
     }
 
-    private static long number(Map<?, ?> value, String member) {
-        return value.get(member) instanceof Number number ? number.longValue() : 0;
+    private static long longField(Map<?, ?> value, String key) {
+        return value.get(key) instanceof Number number ? number.longValue() : 0;
     }
 
     /** The global parameters of an image as they are stored, by name. */
     static Collection<StoredGlobal> storedGlobals(DefinitionsImage image) {
         InternalState state = image.internal();
-        List<StoredGlobal> all = new ArrayList<>();
-        image.globalParameters().forEach((name, value) -> all.add(new StoredGlobal(name, value)));
-        state.featureFlags().forEach(flag -> all.add(stored(new SetFeatureFlag(flag, true))));
-        state.releases().forEach((node, release) -> all.add(stored(new SetRelease(node, release))));
+        List<StoredGlobal> result = new ArrayList<>();
+        image.globalParameters().forEach((name, value) -> result.add(new StoredGlobal(name, value)));
+        state.featureFlags().forEach(flag -> result.add(encode(new SetFeatureFlag(flag, true))));
+        state.releases().forEach((node, release) -> result.add(encode(new SetRelease(node, release))));
         if (state.migration() != null) {
-            all.add(stored(new SetMigration(state.migration())));
+            result.add(encode(new SetMigration(state.migration())));
         }
-        all.sort(Comparator.comparing(StoredGlobal::name));
-        return all;
+        result.sort(Comparator.comparing(StoredGlobal::name));
+        return result;
     }
 
     /** The parameters of all vhosts as they are stored, by vhost, component and name. */
     static Collection<ParameterDefinition> storedParameters(DefinitionsImage image) {
-        List<ParameterDefinition> all = new ArrayList<>();
-        image.vhosts().keySet().forEach(vhost -> all.addAll(image.parameters(vhost)));
-        image.internal().vhostSettings().forEach((vhost, settings) -> all.add(stored(vhost, settings)));
-        image.internal().replications().forEach((vhost, replication) -> all.add(stored(vhost, replication)));
-        all.sort(Comparator.comparing(ParameterDefinition::vhost)
+        List<ParameterDefinition> result = new ArrayList<>();
+        image.vhosts().keySet().forEach(vhost -> result.addAll(image.parameters(vhost)));
+        image.internal().vhostSettings().forEach((vhost, settings) -> result.add(encode(vhost, settings)));
+        image.internal().replications().forEach((vhost, replication) -> result.add(encode(vhost, replication)));
+        result.sort(Comparator.comparing(ParameterDefinition::vhost)
                 .thenComparing(ParameterDefinition::component)
                 .thenComparing(ParameterDefinition::name));
-        return all;
+        return result;
     }
 
-    private static VhostSettings settings(Map<?, ?> value) {
+    private static VhostSettings decodeSettings(Map<?, ?> value) {
         return new VhostSettings(
                 Boolean.TRUE.equals(value.get(TRACING)),
                 value.get(QUEUE_TYPE) instanceof String type ? type : null,
                 value.get(FEDERATION_NAME) instanceof String name ? name : null);
     }
 
-    private static Release release(Map<?, ?> value) {
+    private static Release decodeRelease(Map<?, ?> value) {
         return new Release(
                 String.valueOf(value.get(VERSION)),
                 value.get(BOOT) instanceof Number boot ? boot.longValue() : -1,
-                texts(value, FEATURES),
+                stringListField(value, FEATURES),
                 value.get(ZONE) instanceof String zone ? zone : null);
     }
 
-    private static Migration migration(Map<?, ?> value) {
-        List<Map<String, Object>> held = new ArrayList<>();
-        for (Object each : list(value, HELD)) {
+    private static Migration decodeMigration(Map<?, ?> value) {
+        List<Map<String, Object>> deferredParameters = new ArrayList<>();
+        for (Object each : listField(value, HELD)) {
             Map<String, Object> parameter = new LinkedHashMap<>();
-            table(each).forEach((key, member) -> parameter.put(String.valueOf(key), member));
-            held.add(Collections.unmodifiableMap(parameter));
+            asTable(each).forEach((key, fieldValue) -> parameter.put(String.valueOf(key), fieldValue));
+            deferredParameters.add(Collections.unmodifiableMap(parameter));
         }
         return new Migration(
                 String.valueOf(value.get(SOURCE)),
-                texts(value, BROKERS),
+                stringListField(value, BROKERS),
                 Boolean.TRUE.equals(value.get(IS_BACK)),
-                texts(value, DRAINING),
-                number(value, STARTED_AT),
-                List.copyOf(held),
+                stringListField(value, DRAINING),
+                longField(value, STARTED_AT),
+                List.copyOf(deferredParameters),
                 value.get(AUTHOR) instanceof String name && !name.isEmpty() && ShortString.fits(name)
-                        ? new Creator(new UserName(name), grant(value))
+                        ? new Creator(new UserName(name), decodeGrant(value))
                         : null);
     }
 
     /** A migration takes only a tag, so there are no scopes. */
-    private static Creator.@Nullable Grant grant(Map<?, ?> migration) {
+    private static Creator.@Nullable Grant decodeGrant(Map<?, ?> migration) {
         return migration.get(AUTHOR_BACKEND) instanceof String backend
-                ? new Creator.Grant(backend, texts(migration, AUTHOR_TAGS), List.of())
+                ? new Creator.Grant(backend, stringListField(migration, AUTHOR_TAGS), List.of())
                 : null;
     }
 
-    private static Map<?, ?> table(@Nullable Object value) {
+    private static Map<?, ?> asTable(@Nullable Object value) {
         return value instanceof Map<?, ?> table ? table : Map.of();
     }
 
-    private static List<?> list(Map<?, ?> value, String member) {
-        return value.get(member) instanceof List<?> list ? list : List.of();
+    private static List<?> listField(Map<?, ?> value, String key) {
+        return value.get(key) instanceof List<?> list ? list : List.of();
     }
 
-    private static List<String> texts(Map<?, ?> value, String member) {
-        return list(value, member).stream().map(String::valueOf).toList();
+    private static List<String> stringListField(Map<?, ?> value, String key) {
+        return listField(value, key).stream().map(String::valueOf).toList();
     }
 }

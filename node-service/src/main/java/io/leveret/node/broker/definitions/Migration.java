@@ -11,20 +11,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param source the address of the other cluster's HTTP API, with user and password
  * @param brokers AMQP addresses of its nodes, without a vhost
- * @param isBack whether messages go back to the other cluster
+ * @param isReverse whether messages go back to the other cluster
  * @param draining patterns of the queues whose messages are all taken now
  * @param startedAtMillis since 1970
- * @param held parameters of the other cluster that are added when the migration is finished, with the members of a
+ * @param deferredParameters parameters of the other cluster that are added when the migration is finished, with the members of a
  *     definitions file: shovels and federation upstreams would otherwise work in both clusters at a time
  * @param author the administrator who gave the last command; null for the operator
  */
 public record Migration(
         String source,
         List<String> brokers,
-        boolean isBack,
+        boolean isReverse,
         List<String> draining,
         long startedAtMillis,
-        List<Map<String, Object>> held,
+        List<Map<String, Object>> deferredParameters,
         @Nullable Creator author) {
     /** All messages of matching queues are taken, too. */
     public Migration draining(String pattern) {
@@ -32,22 +32,23 @@ public record Migration(
         if (!patterns.contains(pattern)) {
             patterns.add(pattern);
         }
-        return new Migration(source, brokers, isBack, List.copyOf(patterns), startedAtMillis, held, author);
+        return new Migration(
+                source, brokers, isReverse, List.copyOf(patterns), startedAtMillis, deferredParameters, author);
     }
 
     /** Messages go the other way from now on, first only on demand. */
-    public Migration turned(boolean isBackNow) {
-        return new Migration(source, brokers, isBackNow, List.of(), startedAtMillis, held, author);
+    public Migration withDirection(boolean reverse) {
+        return new Migration(source, brokers, reverse, List.of(), startedAtMillis, deferredParameters, author);
     }
 
     /** The same migration with another author. */
-    public Migration by(@Nullable Creator user) {
-        return new Migration(source, brokers, isBack, draining, startedAtMillis, held, user);
+    public Migration withAuthor(@Nullable Creator user) {
+        return new Migration(source, brokers, isReverse, draining, startedAtMillis, deferredParameters, user);
     }
 
     /** Without addresses, because those have passwords. */
     @Override
     public String toString() {
-        return "Migration[back=" + isBack + ", draining=" + draining + "]";
+        return "Migration[back=" + isReverse + ", draining=" + draining + "]";
     }
 }

@@ -14,29 +14,32 @@ public final class PassiveGuard {
     private PassiveGuard() {}
 
     /** Why the change must be made in the active cluster; null if it may be made here. */
-    public static @Nullable String refusal(DefinitionChange change, DefinitionsImage before) {
-        List<VhostName> passive = before.internal.replications().keySet().stream()
+    public static @Nullable String refusalReason(DefinitionChange change, DefinitionsImage before) {
+        List<VhostName> passiveVhosts = before.internal.replications().keySet().stream()
                 .filter(vhost -> before.role(vhost) == VhostReplicationState.Role.PASSIVE)
                 .toList();
-        if (passive.isEmpty()
+        if (passiveVhosts.isEmpty()
                 || change instanceof DefinitionChange.Replicated
                 || change instanceof DefinitionChange.DeleteVhost
                 || (change instanceof DefinitionChange.DeleteQueue delete && before.owner(delete.queue()) != null)) {
             return null;
         }
         DefinitionChange.AppliedChange applied = change.applyTo(before);
-        UserName user = user(change);
-        for (VhostName vhost : passive) {
-            if (user == null ? isChanged(vhost, before, applied) : isUndone(user, vhost, before, applied.image())) {
+        UserName user = affectedUser(change);
+        for (VhostName vhost : passiveVhosts) {
+            if (user == null
+                    ? affectsVhost(vhost, before, applied)
+                    : wouldBeUndone(user, vhost, before, applied.image())) {
                 return (user == null ? "" : "user '" + user + "' comes from the active cluster, because ")
-                        + VhostReplicationState.refusal(vhost);
+                        + VhostReplicationState.passiveMessage(vhost);
             }
         }
         return null;
     }
 
-    private static boolean isChanged(VhostName vhost, DefinitionsImage before, DefinitionChange.AppliedChange applied) {
-        List<Function<DefinitionsImage, Map<VhostName, ?>>> kinds = List.of(
+    private static boolean affectsVhost(
+            VhostName vhost, DefinitionsImage before, DefinitionChange.AppliedChange applied) {
+        List<Function<DefinitionsImage, Map<VhostName, ?>>> accessors = List.of(
                 image -> image.vhosts,
                 image -> image.policies,
                 image -> image.operatorPolicies,
@@ -46,29 +49,30 @@ public final class PassiveGuard {
                 image -> image.internalQueues,
                 image -> image.internal.vhostSettings());
         // An image shares what did not change.
-        return kinds.stream()
-                        .anyMatch(kind -> kind.apply(before).get(vhost)
-                                != kind.apply(applied.image()).get(vhost))
+        return accessors.stream()
+                        .anyMatch(accessor -> accessor.apply(before).get(vhost)
+                                != accessor.apply(applied.image()).get(vhost))
                 || Stream.concat(applied.delta().bindingsAdded().stream(), applied.delta().bindingsRemoved().stream())
-                        .anyMatch(each -> each.source().vhost().equals(vhost));
+                        .anyMatch(binding -> binding.source().vhost().equals(vhost));
     }
 
     /** A user who also works in an active vhost of this cluster can be changed here, except for the passive vhost. */
-    private static boolean isUndone(UserName user, VhostName vhost, DefinitionsImage before, DefinitionsImage after) {
+    private static boolean wouldBeUndone(
+            UserName user, VhostName vhost, DefinitionsImage before, DefinitionsImage after) {
         if (!before.replication(vhost).users().contains(user.value())) {
             return false;
         }
-        boolean isOwn = before.vhosts.keySet().stream()
+        boolean hasActiveVhost = before.vhosts.keySet().stream()
                 .anyMatch(each -> before.role(each) != VhostReplicationState.Role.PASSIVE
                         && before.permission(user, each) != null);
         boolean isSameUser = Objects.equals(before.user(user), after.user(user))
                 && before.userLimits(user).equals(after.userLimits(user));
         return !Objects.equals(before.permission(user, vhost), after.permission(user, vhost))
                 || !Objects.equals(before.topicPermissions.get(vhost), after.topicPermissions.get(vhost))
-                || !(isOwn || isSameUser);
+                || !(hasActiveVhost || isSameUser);
     }
 
-    private static @Nullable UserName user(DefinitionChange change) {
+    private static @Nullable UserName affectedUser(DefinitionChange change) {
         if (change instanceof DefinitionChange.PutUser put) {
             return put.user().name();
         } else if (change instanceof DefinitionChange.DeleteUser delete) {

@@ -12,10 +12,10 @@ public final class PolicyDiagnostics {
     private PolicyDiagnostics() {}
 
     /** A sentence for the operator; null when nothing is wrong. For a pattern with look-around, it reads all names. */
-    public static @Nullable String of(PolicyDefinition policy, DefinitionsImage image) {
+    public static @Nullable String diagnose(PolicyDefinition policy, DefinitionsImage image) {
         BoundedPattern pattern;
         try {
-            pattern = usablePattern(policy);
+            pattern = compilePattern(policy);
         } catch (IllegalArgumentException e) {
             return "it matches nothing: " + e.getMessage();
         }
@@ -31,21 +31,21 @@ public final class PolicyDiagnostics {
         return Stream.concat(queues.stream(), exchanges.stream())
                 .filter(name -> pattern.search(name).isEmpty())
                 .findFirst()
-                .map(PolicyDiagnostics::tooCostly)
+                .map(PolicyDiagnostics::tooComplexMessage)
                 .orElse(null);
     }
 
     /** @throws IllegalArgumentException with the reason, when this release cannot use the policy at all */
-    static BoundedPattern usablePattern(PolicyDefinition policy) {
+    static BoundedPattern compilePattern(PolicyDefinition policy) {
         try {
             return BoundedPattern.compile(policy.pattern());
         } catch (IllegalArgumentException e) {
-            String fault = PolicyValidation.checkPattern(policy.pattern()).orElse("the pattern is invalid");
-            throw new IllegalArgumentException(fault.replaceAll("\\s+", " "), e);
+            String error = PolicyValidation.checkPattern(policy.pattern()).orElse("the pattern is invalid");
+            throw new IllegalArgumentException(error.replaceAll("\\s+", " "), e);
         }
     }
 
-    static String tooCostly(String name) {
+    static String tooComplexMessage(String name) {
         return "its pattern cannot be evaluated for the name '" + name
                 + "', and counts as not matching. Simplify the pattern";
     }

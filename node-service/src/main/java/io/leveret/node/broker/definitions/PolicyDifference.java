@@ -13,26 +13,28 @@ record PolicyDifference(List<PolicyDefinition> removed, List<PolicyDefinition> a
     static PolicyDifference between(
             SortedMap<String, PolicyDefinition> before, SortedMap<String, PolicyDefinition> after) {
         PolicyDifference difference = new PolicyDifference(new ArrayList<>(), new ArrayList<>());
-        Iterator<PolicyDefinition> olds = before.values().iterator();
-        PolicyDefinition old = next(olds);
-        for (PolicyDefinition now : after.values()) {
-            while (old != null && old.name().compareTo(now.name()) <= 0 && !Objects.equals(old, now)) {
-                difference.removed.add(old);
-                old = next(olds);
+        Iterator<PolicyDefinition> oldPolicies = before.values().iterator();
+        PolicyDefinition oldPolicy = nextOrNull(oldPolicies);
+        for (PolicyDefinition newPolicy : after.values()) {
+            while (oldPolicy != null
+                    && oldPolicy.name().compareTo(newPolicy.name()) <= 0
+                    && !Objects.equals(oldPolicy, newPolicy)) {
+                difference.removed.add(oldPolicy);
+                oldPolicy = nextOrNull(oldPolicies);
             }
-            if (Objects.equals(old, now)) {
-                old = next(olds);
+            if (Objects.equals(oldPolicy, newPolicy)) {
+                oldPolicy = nextOrNull(oldPolicies);
             } else {
-                difference.added.add(now);
+                difference.added.add(newPolicy);
             }
         }
-        for (; old != null; old = next(olds)) {
-            difference.removed.add(old);
+        for (; oldPolicy != null; oldPolicy = nextOrNull(oldPolicies)) {
+            difference.removed.add(oldPolicy);
         }
         return difference;
     }
 
-    private static @Nullable PolicyDefinition next(Iterator<PolicyDefinition> policies) {
+    private static @Nullable PolicyDefinition nextOrNull(Iterator<PolicyDefinition> policies) {
         return policies.hasNext() ? policies.next() : null;
     }
 }

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PolicyMatcher {
     /** The order in which policies that match the same object win. */
-    public static final Comparator<PolicyDefinition> BEST_FIRST = Comparator.comparingInt(PolicyDefinition::priority)
+    public static final Comparator<PolicyDefinition> PRECEDENCE_ORDER = Comparator.comparingInt(
+                    PolicyDefinition::priority)
             .reversed()
             .thenComparing(PolicyDefinition::name, PolicyMatcher::compareByCodePoint);
 
@@ -39,7 +40,7 @@ public final class PolicyMatcher {
     private final List<CompiledPolicy> operatorPolicies;
 
     /** The merged policies, by their names. All queues with the same two share one. */
-    private final Map<PolicyNames, EffectivePolicy> merged = new ConcurrentHashMap<>();
+    private final Map<PolicyNames, EffectivePolicy> mergedPolicies = new ConcurrentHashMap<>();
 
     private record PolicyNames(
             @Nullable String policy, @Nullable String operatorPolicy) {}
@@ -58,7 +59,7 @@ public final class PolicyMatcher {
             Collection<PolicyDefinition> policies,
             Collection<PolicyDefinition> operatorPolicies,
             Consumer<String> warnings) {
-        this(warnings, with(List.of(), policies), with(List.of(), operatorPolicies));
+        this(warnings, withAdded(List.of(), policies), withAdded(List.of(), operatorPolicies));
     }
 
     private PolicyMatcher(
@@ -69,26 +70,27 @@ public final class PolicyMatcher {
     }
 
     /** The matcher after a change. Only the added policies are compiled. */
-    PolicyMatcher after(PolicyDifference ofPolicies, PolicyDifference ofOperatorPolicies) {
+    PolicyMatcher withChanges(PolicyDifference policyChanges, PolicyDifference operatorPolicyChanges) {
         return new PolicyMatcher(
                 warnings,
-                with(without(policies, ofPolicies.removed()), ofPolicies.added()),
-                with(without(operatorPolicies, ofOperatorPolicies.removed()), ofOperatorPolicies.added()));
+                withAdded(withRemoved(policies, policyChanges.removed()), policyChanges.added()),
+                withAdded(
+                        withRemoved(operatorPolicies, operatorPolicyChanges.removed()), operatorPolicyChanges.added()));
     }
 
     /** The queues of a vhost whose policy may differ between two images: those that a changed policy matches or matched. */
-    public static List<QueueDefinition> queuesAffected(
+    public static List<QueueDefinition> affectedQueues(
             DefinitionsImage before, DefinitionsImage after, VhostName vhost) {
         List<PolicyDefinition> changed = new ArrayList<>();
-        for (PolicyDifference each : List.of(
+        for (PolicyDifference difference : List.of(
                 PolicyDifference.between(before.policies(vhost), after.policies(vhost)),
                 PolicyDifference.between(before.operatorPolicies(vhost), after.operatorPolicies(vhost)))) {
-            changed.addAll(each.removed());
-            changed.addAll(each.added());
+            changed.addAll(difference.removed());
+            changed.addAll(difference.added());
         }
         PolicyMatcher matcher = new PolicyMatcher(changed, List.of());
         return after.allQueues(vhost).values().stream()
-                .filter(queue -> !matcher.matchingQueue(queue).isEmpty())
+                .filter(queue -> !matcher.matchingPolicies(queue).isEmpty())
                 .toList();
     }
 
@@ -97,13 +99,13 @@ public final class PolicyMatcher {
      * EffectivePolicy#mirroring}.
      */
     public EffectivePolicy forQueue(QueueDefinition queue) {
-        if (DelayQueue.isOne(queue) && DelayQueue.isMarked(queue)) {
+        if (DelayQueue.isDelayQueue(queue) && DelayQueue.hasMarker(queue)) {
             // A limit for ordinary queues would end delays early.
             return new EffectivePolicy(null, null, Map.of(), MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
         // The mirroring decides who leads next, so it must be the same in all releases that apply the log.
-        if (queue.isQuorum() || DelayQueue.isMarked(queue)) {
-            EffectivePolicy effective = effective(
+        if (queue.isQuorum() || DelayQueue.hasMarker(queue)) {
+            EffectivePolicy effective = resolve(
                     queue.name().value(),
                     queue.isQuorum() ? CompiledPolicy::isForQuorumQueues : CompiledPolicy::isForClassicQueues);
             return new EffectivePolicy(
@@ -120,24 +122,24 @@ public final class PolicyMatcher {
 
     /** The policy for a queue of this name that is not exclusive. */
     public EffectivePolicy forQueue(String queue) {
-        return effective(queue, CompiledPolicy::isForClassicQueues);
+        return resolve(queue, CompiledPolicy::isForClassicQueues);
     }
 
     /** The policy for an exchange. */
     public EffectivePolicy forExchange(String exchange) {
-        return effective(exchange, row -> row.policy.applyTo().coversExchanges());
+        return resolve(exchange, compiled -> compiled.policy.applyTo().coversExchanges());
     }
 
     /** All policies that match a queue. The first one applies. */
-    public List<PolicyDefinition> matchingQueue(QueueDefinition queue) {
-        if (DelayQueue.isOne(queue)) {
+    public List<PolicyDefinition> matchingPolicies(QueueDefinition queue) {
+        if (DelayQueue.isDelayQueue(queue)) {
             return List.of();
         }
         List<PolicyDefinition> matching = new ArrayList<>();
-        for (CompiledPolicy row : policies) {
-            boolean isCovered = queue.isQuorum() ? row.isForQuorumQueues() : row.isForClassicQueues();
-            if (isCovered && matches(row, queue.name().value())) {
-                matching.add(row.policy);
+        for (CompiledPolicy compiled : policies) {
+            boolean isCovered = queue.isQuorum() ? compiled.isForQuorumQueues() : compiled.isForClassicQueues();
+            if (isCovered && matches(compiled, queue.name().value())) {
+                matching.add(compiled.policy);
             }
         }
         return matching;
@@ -149,58 +151,61 @@ public final class PolicyMatcher {
                 && policy.definition().keySet().stream().noneMatch(PolicyKeys.NOT_FOR_CLASSIC_QUEUES::contains);
     }
 
-    private EffectivePolicy effective(String name, Predicate<CompiledPolicy> covers) {
-        PolicyDefinition policy = first(policies, name, covers);
-        PolicyDefinition operatorPolicy = first(operatorPolicies, name, covers);
+    private EffectivePolicy resolve(String name, Predicate<CompiledPolicy> isApplicable) {
+        PolicyDefinition policy = firstMatch(policies, name, isApplicable);
+        PolicyDefinition operatorPolicy = firstMatch(operatorPolicies, name, isApplicable);
         PolicyNames names = new PolicyNames(
                 policy == null ? null : policy.name(), operatorPolicy == null ? null : operatorPolicy.name());
-        return merged.computeIfAbsent(names, first -> EffectivePolicy.merge(policy, operatorPolicy));
+        return mergedPolicies.computeIfAbsent(names, ignored -> EffectivePolicy.merge(policy, operatorPolicy));
     }
 
-    private @Nullable PolicyDefinition first(List<CompiledPolicy> rows, String name, Predicate<CompiledPolicy> covers) {
-        for (CompiledPolicy row : rows) {
-            if (covers.test(row) && matches(row, name)) {
-                return row.policy;
+    private @Nullable PolicyDefinition firstMatch(
+            List<CompiledPolicy> compiledPolicies, String name, Predicate<CompiledPolicy> isApplicable) {
+        for (CompiledPolicy compiled : compiledPolicies) {
+            if (isApplicable.test(compiled) && matches(compiled, name)) {
+                return compiled.policy;
             }
         }
         return null;
     }
 
-    private boolean matches(CompiledPolicy row, String name) {
-        Optional<Boolean> isFound = row.pattern.search(name);
-        if (isFound.isEmpty() && !row.hasWarned.getAndSet(true)) {
-            warnings.accept("policy '" + row.policy.name() + "' of vhost '" + row.policy.vhost() + "': "
-                    + PolicyDiagnostics.tooCostly(name));
+    private boolean matches(CompiledPolicy compiled, String name) {
+        Optional<Boolean> searchResult = compiled.pattern.search(name);
+        if (searchResult.isEmpty() && !compiled.hasWarned.getAndSet(true)) {
+            warnings.accept("policy '" + compiled.policy.name() + "' of vhost '" + compiled.policy.vhost() + "': "
+                    + PolicyDiagnostics.tooComplexMessage(name));
         }
-        return isFound.orElse(false);
+        return searchResult.orElse(false);
     }
 
-    private static List<CompiledPolicy> without(List<CompiledPolicy> known, List<PolicyDefinition> removed) {
+    private static List<CompiledPolicy> withRemoved(List<CompiledPolicy> existing, List<PolicyDefinition> removed) {
         if (removed.isEmpty()) {
-            return known;
+            return existing;
         }
         Set<String> names = removed.stream().map(PolicyDefinition::name).collect(Collectors.toSet());
-        return known.stream().filter(row -> !names.contains(row.policy.name())).toList();
+        return existing.stream()
+                .filter(compiled -> !names.contains(compiled.policy.name()))
+                .toList();
     }
 
-    private static List<CompiledPolicy> with(List<CompiledPolicy> known, Collection<PolicyDefinition> added) {
-        List<CompiledPolicy> rows = new ArrayList<>(known);
+    private static List<CompiledPolicy> withAdded(List<CompiledPolicy> existing, Collection<PolicyDefinition> added) {
+        List<CompiledPolicy> compiledPolicies = new ArrayList<>(existing);
         for (PolicyDefinition policy : added) {
             try {
-                CompiledPolicy row = new CompiledPolicy(
+                CompiledPolicy compiled = new CompiledPolicy(
                         policy,
-                        PolicyDiagnostics.usablePattern(policy),
+                        PolicyDiagnostics.compilePattern(policy),
                         isForClassicQueues(policy),
                         new AtomicBoolean());
-                int place =
-                        Collections.binarySearch(rows, row, Comparator.comparing(CompiledPolicy::policy, BEST_FIRST));
-                rows.add(place < 0 ? -place - 1 : place, row);
+                int index = Collections.binarySearch(
+                        compiledPolicies, compiled, Comparator.comparing(CompiledPolicy::policy, PRECEDENCE_ORDER));
+                compiledPolicies.add(index < 0 ? -index - 1 : index, compiled);
             } catch (IllegalArgumentException e) {
                 // Another version has accepted the policy.
                 continue;
             }
         }
-        return rows;
+        return compiledPolicies;
     }
 
     /** UTF-8 sorts by code point, UTF-16 does not. */

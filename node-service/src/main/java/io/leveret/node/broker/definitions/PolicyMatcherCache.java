@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class PolicyMatcherCache {
     private final Map<VhostName, CacheEntry> byVhost = new ConcurrentHashMap<>();
 
-    private final CacheEntry none;
+    private final CacheEntry emptyEntry;
 
     public PolicyMatcherCache() {
         this(warning -> {});
@@ -29,7 +29,7 @@ public final class PolicyMatcherCache {
 
     /** @param warnings hears of policies whose pattern is too costly for a name, once for each of them */
     public PolicyMatcherCache(Consumer<String> warnings) {
-        this.none = new CacheEntry(
+        this.emptyEntry = new CacheEntry(
                 Collections.emptySortedMap(),
                 Collections.emptySortedMap(),
                 new PolicyMatcher(List.of(), List.of(), warnings));
@@ -64,16 +64,16 @@ public final class PolicyMatcherCache {
         SortedMap<String, PolicyDefinition> operatorPolicies = image.operatorPolicies(vhost);
         if (policies.isEmpty() && operatorPolicies.isEmpty()) {
             byVhost.remove(vhost);
-            return none.matcher();
+            return emptyEntry.matcher();
         }
-        CacheEntry known = byVhost.getOrDefault(vhost, none);
-        if (isSame(known.policies(), policies) && isSame(known.operatorPolicies(), operatorPolicies)) {
-            return known.matcher();
+        CacheEntry cached = byVhost.getOrDefault(vhost, emptyEntry);
+        if (isSame(cached.policies(), policies) && isSame(cached.operatorPolicies(), operatorPolicies)) {
+            return cached.matcher();
         }
-        PolicyMatcher matcher = known.matcher()
-                .after(
-                        PolicyDifference.between(known.policies(), policies),
-                        PolicyDifference.between(known.operatorPolicies(), operatorPolicies));
+        PolicyMatcher matcher = cached.matcher()
+                .withChanges(
+                        PolicyDifference.between(cached.policies(), policies),
+                        PolicyDifference.between(cached.operatorPolicies(), operatorPolicies));
         byVhost.put(vhost, new CacheEntry(policies, operatorPolicies, matcher));
         return matcher;
     }

@@ -17,14 +17,14 @@ public final class PredeclaredExchanges {
     private PredeclaredExchanges() {}
 
     static List<ExchangeDefinition> of(VhostName vhost) {
-        List<ExchangeDefinition> exchanges = new ArrayList<>(inEvery(vhost));
+        List<ExchangeDefinition> exchanges = new ArrayList<>(commonExchanges(vhost));
         if (vhost.equals(EVENTS.vhost())) {
             exchanges.add(exchange(vhost, EVENTS.value(), "topic", true));
         }
         return exchanges;
     }
 
-    private static List<ExchangeDefinition> inEvery(VhostName vhost) {
+    private static List<ExchangeDefinition> commonExchanges(VhostName vhost) {
         return List.of(
                 exchange(vhost, "", "direct", false),
                 exchange(vhost, "amq.direct", "direct", false),

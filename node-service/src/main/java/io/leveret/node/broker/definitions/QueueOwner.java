@@ -11,15 +11,15 @@ import io.leveret.model.NodeName;
 public record QueueOwner(NodeName node, long boot, long connection) {
     /** Parses an owner of the form {@code <node name>/<boot>/<number>}. */
     public static QueueOwner parse(String text) {
-        int last = text.lastIndexOf('/');
-        int middle = text.lastIndexOf('/', last - 1);
-        if (middle < 0) {
+        int lastSlash = text.lastIndexOf('/');
+        int firstSlash = text.lastIndexOf('/', lastSlash - 1);
+        if (firstSlash < 0) {
             throw new IllegalArgumentException("not the id of a connection: " + text);
         }
         return new QueueOwner(
-                new NodeName(text.substring(0, middle)),
-                Long.parseLong(text.substring(middle + 1, last)),
-                Long.parseLong(text.substring(last + 1)));
+                new NodeName(text.substring(0, firstSlash)),
+                Long.parseLong(text.substring(firstSlash + 1, lastSlash)),
+                Long.parseLong(text.substring(lastSlash + 1)));
     }
 
     @Override

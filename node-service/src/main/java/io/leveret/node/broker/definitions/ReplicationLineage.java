@@ -18,42 +18,42 @@ public record ReplicationLineage(
         String follower, long mark, long checkedIndex, boolean isPromoted, Map<String, Long> marks) {
     public static final ReplicationLineage NONE = new ReplicationLineage("", 0, 0, false, Map.of());
 
-    private static final int FOLLOWERS_MAX = 16;
+    private static final int MAX_FOLLOWERS = 16;
 
     /** The last mark that this cluster has of a follower; 0 for none. */
-    public long markOf(String name) {
-        return marks.getOrDefault(name, 0L);
+    public long markOf(String followerName) {
+        return marks.getOrDefault(followerName, 0L);
     }
 
     /** Whether this has all that the other cluster has copied from it. */
-    public boolean includes(ReplicationLineage copy) {
-        return markOf(copy.follower) >= copy.mark;
+    public boolean includes(ReplicationLineage followerLineage) {
+        return markOf(followerLineage.follower) >= followerLineage.mark;
     }
 
     /** Takes the mark of a follower. The one that has been silent longest makes room. */
-    public ReplicationLineage markedBy(String name, long number) {
-        Map<String, Long> next = new HashMap<>(marks);
-        next.put(name, number);
-        if (next.size() > FOLLOWERS_MAX) {
-            next.values().remove(Collections.min(next.values()));
+    public ReplicationLineage withFollowerMark(String followerName, long newMark) {
+        Map<String, Long> updatedMarks = new HashMap<>(marks);
+        updatedMarks.put(followerName, newMark);
+        if (updatedMarks.size() > MAX_FOLLOWERS) {
+            updatedMarks.values().remove(Collections.min(updatedMarks.values()));
         }
-        return new ReplicationLineage(follower, mark, checkedIndex, isPromoted, Map.copyOf(next));
+        return new ReplicationLineage(follower, mark, checkedIndex, isPromoted, Map.copyOf(updatedMarks));
     }
 
-    public ReplicationLineage withMark(String name, long number) {
-        return new ReplicationLineage(name, number, checkedIndex, isPromoted, marks);
+    public ReplicationLineage withMark(String followerName, long newMark) {
+        return new ReplicationLineage(followerName, newMark, checkedIndex, isPromoted, marks);
     }
 
-    public ReplicationLineage checkedUpTo(long index) {
+    public ReplicationLineage withCheckedIndex(long index) {
         return new ReplicationLineage(follower, mark, index, isPromoted, marks);
     }
 
-    public ReplicationLineage promoted() {
+    public ReplicationLineage asPromoted() {
         return new ReplicationLineage(follower, mark, checkedIndex, true, marks);
     }
 
     /** For a vhost that begins to copy another history. It takes a new name, because the former history has marks of the old one. */
-    public ReplicationLineage unmarked() {
+    public ReplicationLineage withoutMark() {
         return new ReplicationLineage("", 0, 0, false, marks);
     }
 }

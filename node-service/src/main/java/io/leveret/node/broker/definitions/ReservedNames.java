@@ -13,15 +13,15 @@ public final class ReservedNames {
     private ReservedNames() {}
 
     /** Whether no global parameter can have this name. */
-    public static boolean hasGlobal(String name) {
+    public static boolean isReservedGlobal(String name) {
         return name.equals(MIGRATION) || name.startsWith(FLAG_PREFIX) || name.startsWith(RELEASE_PREFIX);
     }
 
-    static boolean has(String component, String name) {
+    static boolean isReserved(String component, String name) {
         return component.equals(SETTINGS_COMPONENT) && (name.equals(SETTINGS) || name.equals(REPLICATION));
     }
 
-    static void refuseIf(boolean isReserved, String name) {
+    static void rejectIfReserved(boolean isReserved, String name) {
         if (isReserved) {
             throw new IllegalArgumentException(
                     "the name '" + name + "' is reserved for the broker. Choose another one");

@@ -1,6 +1,6 @@
 package io.leveret.node.broker.definitions;
 
-import static io.leveret.node.broker.definitions.ImageEdit.in;
+import static io.leveret.node.broker.definitions.ImageEdit.inVhost;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
@@ -17,9 +17,9 @@ final class SettingRules {
     private SettingRules() {}
 
     static Outcome putPolicy(ImageEdit edit, PolicyDefinition policy) {
-        PolicyDefinition current = in(edit.policies, policy.vhost()).get(policy.name());
+        PolicyDefinition current = inVhost(edit.policies, policy.vhost()).get(policy.name());
         if (!edit.vhosts.containsKey(policy.vhost())) {
-            return AccessRules.noVhost(policy.vhost());
+            return AccessRules.vhostNotFound(policy.vhost());
         }
         if (policy.equals(current)) {
             return Outcome.UNCHANGED;
@@ -30,8 +30,8 @@ final class SettingRules {
     }
 
     static Outcome deletePolicy(ImageEdit edit, VhostName vhost, String name) {
-        if (!in(edit.policies, vhost).containsKey(name)) {
-            return missing("policy", vhost, name);
+        if (!inVhost(edit.policies, vhost).containsKey(name)) {
+            return notFound("policy", vhost, name);
         }
         edit.policies = ImageEdit.minus(edit.policies, vhost, name);
         edit.policiesChanged.add(vhost);
@@ -39,9 +39,10 @@ final class SettingRules {
     }
 
     static Outcome putOperatorPolicy(ImageEdit edit, PolicyDefinition policy) {
-        PolicyDefinition current = in(edit.operatorPolicies, policy.vhost()).get(policy.name());
+        PolicyDefinition current =
+                inVhost(edit.operatorPolicies, policy.vhost()).get(policy.name());
         if (!edit.vhosts.containsKey(policy.vhost())) {
-            return AccessRules.noVhost(policy.vhost());
+            return AccessRules.vhostNotFound(policy.vhost());
         }
         if (policy.equals(current)) {
             return Outcome.UNCHANGED;
@@ -52,8 +53,8 @@ final class SettingRules {
     }
 
     static Outcome deleteOperatorPolicy(ImageEdit edit, VhostName vhost, String name) {
-        if (!in(edit.operatorPolicies, vhost).containsKey(name)) {
-            return missing("operator policy", vhost, name);
+        if (!inVhost(edit.operatorPolicies, vhost).containsKey(name)) {
+            return notFound("operator policy", vhost, name);
         }
         edit.operatorPolicies = ImageEdit.minus(edit.operatorPolicies, vhost, name);
         edit.policiesChanged.add(vhost);
@@ -62,25 +63,26 @@ final class SettingRules {
 
     static Outcome putParameter(ImageEdit edit, ParameterDefinition parameter) {
         ParameterKey key = new ParameterKey(parameter.component(), parameter.name());
-        ParameterDefinition current = in(edit.parameters, parameter.vhost()).get(key);
+        ParameterDefinition current =
+                inVhost(edit.parameters, parameter.vhost()).get(key);
         if (!edit.vhosts.containsKey(parameter.vhost())) {
-            return AccessRules.noVhost(parameter.vhost());
+            return AccessRules.vhostNotFound(parameter.vhost());
         }
         if (parameter.equals(current)) {
             return Outcome.UNCHANGED;
         }
         edit.parameters = ImageEdit.plus(edit.parameters, parameter.vhost(), key, parameter);
-        edit.hasParameters = true;
+        edit.parametersChanged = true;
         return current == null ? Outcome.CREATED : Outcome.UPDATED;
     }
 
     static Outcome deleteParameter(ImageEdit edit, DeleteParameter change) {
         ParameterKey key = new ParameterKey(change.component(), change.name());
-        if (!in(edit.parameters, change.vhost()).containsKey(key)) {
-            return missing("parameter of component '" + change.component() + "'", change.vhost(), change.name());
+        if (!inVhost(edit.parameters, change.vhost()).containsKey(key)) {
+            return notFound("parameter of component '" + change.component() + "'", change.vhost(), change.name());
         }
         edit.parameters = ImageEdit.minus(edit.parameters, change.vhost(), key);
-        edit.hasParameters = true;
+        edit.parametersChanged = true;
         return Outcome.DELETED;
     }
 
@@ -90,7 +92,7 @@ final class SettingRules {
             return Outcome.UNCHANGED;
         }
         edit.globalParameters = edit.globalParameters.plus(change.name(), change.value());
-        edit.hasParameters = true;
+        edit.parametersChanged = true;
         return current == null ? Outcome.CREATED : Outcome.UPDATED;
     }
 
@@ -99,21 +101,21 @@ final class SettingRules {
             return Outcome.refused(RefusalKind.NOT_FOUND, "no global parameter '" + name + "'");
         }
         edit.globalParameters = edit.globalParameters.minus(name);
-        edit.hasParameters = true;
+        edit.parametersChanged = true;
         return Outcome.DELETED;
     }
 
     /** Replaces one part of the internal state, with the outcome that older releases have for its stored form. */
-    static <T> Outcome setInternal(ImageEdit edit, @Nullable T current, @Nullable T wanted, InternalState next) {
-        if (Objects.equals(current, wanted)) {
-            return wanted == null ? Outcome.refused(RefusalKind.NOT_FOUND, "it is not set") : Outcome.UNCHANGED;
+    static <T> Outcome setInternal(ImageEdit edit, @Nullable T current, @Nullable T desired, InternalState newState) {
+        if (Objects.equals(current, desired)) {
+            return desired == null ? Outcome.refused(RefusalKind.NOT_FOUND, "it is not set") : Outcome.UNCHANGED;
         }
-        edit.internal = next;
-        edit.hasParameters = true;
-        return wanted == null ? Outcome.DELETED : current == null ? Outcome.CREATED : Outcome.UPDATED;
+        edit.internal = newState;
+        edit.parametersChanged = true;
+        return desired == null ? Outcome.DELETED : current == null ? Outcome.CREATED : Outcome.UPDATED;
     }
 
-    private static Outcome missing(String what, VhostName vhost, String name) {
-        return Outcome.refused(RefusalKind.NOT_FOUND, "no " + what + " '" + name + "' in vhost '" + vhost + "'");
+    private static Outcome notFound(String objectKind, VhostName vhost, String name) {
+        return Outcome.refused(RefusalKind.NOT_FOUND, "no " + objectKind + " '" + name + "' in vhost '" + vhost + "'");
     }
 }

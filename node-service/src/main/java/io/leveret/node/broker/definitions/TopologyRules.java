@@ -1,6 +1,6 @@
 package io.leveret.node.broker.definitions;
 
-import static io.leveret.node.broker.definitions.ImageEdit.in;
+import static io.leveret.node.broker.definitions.ImageEdit.inVhost;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
@@ -29,11 +29,11 @@ final class TopologyRules {
 
     static Outcome declareExchange(ImageEdit edit, ExchangeDefinition exchange) {
         if (!edit.vhosts.containsKey(exchange.name().vhost())) {
-            return AccessRules.noVhost(exchange.name().vhost());
+            return AccessRules.vhostNotFound(exchange.name().vhost());
         }
         ExchangeDefinition current = edit.exchange(exchange.name());
         if (current != null) {
-            String difference = EquivalenceCheck.difference(current, exchange);
+            String difference = EquivalenceCheck.findDifference(current, exchange);
             return difference == null
                     ? Outcome.UNCHANGED
                     : Outcome.refused(RefusalKind.PRECONDITION_FAILED, difference);
@@ -43,8 +43,8 @@ final class TopologyRules {
                     RefusalKind.ACCESS_REFUSED,
                     "exchange name '" + exchange.name().value() + "' contains reserved prefix 'amq.*'");
         }
-        if (DelayQueue.isNeededBy(exchange) && edit.queue(DelayQueue.name(exchange.name())) == null) {
-            return noQueue(DelayQueue.name(exchange.name()));
+        if (DelayQueue.isNeededBy(exchange) && edit.queue(DelayQueue.nameFor(exchange.name())) == null) {
+            return queueNotFound(DelayQueue.nameFor(exchange.name()));
         }
         edit.addExchange(exchange);
         return Outcome.CREATED;
@@ -53,13 +53,13 @@ final class TopologyRules {
     static Outcome deleteExchange(ImageEdit edit, DeleteExchange change) {
         ExchangeName name = change.exchange();
         if (name.value().isEmpty()) {
-            return onDefaultExchange();
+            return defaultExchangeRefusal();
         }
         if (PredeclaredExchanges.isReserved(name)) {
             return Outcome.refused(RefusalKind.ACCESS_REFUSED, "deletion of system exchange " + name + " not allowed");
         }
         if (edit.exchange(name) == null) {
-            return noExchange(name);
+            return exchangeNotFound(name);
         }
         if (change.ifUnused() && !edit.bindingsFrom(name).isEmpty()) {
             return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "exchange " + name + " in use");
@@ -69,7 +69,7 @@ final class TopologyRules {
     }
 
     static Outcome bind(ImageEdit edit, BindingDefinition binding) {
-        Outcome refusal = endsMissing(edit, binding);
+        Outcome refusal = validateEndpoints(edit, binding);
         if (refusal != null) {
             return refusal;
         }
@@ -77,7 +77,7 @@ final class TopologyRules {
     }
 
     static Outcome unbind(ImageEdit edit, BindingDefinition binding) {
-        Outcome refusal = endsMissing(edit, binding);
+        Outcome refusal = validateEndpoints(edit, binding);
         if (refusal != null) {
             return refusal;
         }
@@ -88,19 +88,19 @@ final class TopologyRules {
         QueueDefinition queue = change.queue();
         VhostName vhost = queue.name().vhost();
         if (!edit.vhosts.containsKey(vhost)) {
-            return AccessRules.noVhost(vhost);
+            return AccessRules.vhostNotFound(vhost);
         }
         QueueDefinition current = edit.queue(queue.name());
         if (current != null) {
             if (!Objects.equals(edit.owners.get(queue.name()), change.owner())) {
-                return locked(queue.name());
+                return queueLocked(queue.name());
             }
-            String difference = EquivalenceCheck.difference(current, queue);
+            String difference = EquivalenceCheck.findDifference(current, queue);
             return difference == null
                     ? Outcome.UNCHANGED
                     : Outcome.refused(RefusalKind.PRECONDITION_FAILED, difference);
         }
-        long limit = queuesMax(edit, vhost);
+        long limit = maxQueues(edit, vhost);
         if (limit >= 0 && isOverLimit(edit, queue, limit)) {
             return Outcome.refused(
                     RefusalKind.PRECONDITION_FAILED,
@@ -114,52 +114,53 @@ final class TopologyRules {
     /** Release 0.3.0 counts internal queues, too. The flag marks the entry of the log from which no node does. */
     private static boolean isOverLimit(ImageEdit edit, QueueDefinition queue, long limit) {
         VhostName vhost = queue.name().vhost();
-        int ordinary = in(edit.queues, vhost).size();
+        int ordinaryCount = inVhost(edit.queues, vhost).size();
         return edit.internal.featureFlags().contains(INTERNAL_QUEUES_FLAG)
-                ? !queue.kind().isInternal() && ordinary >= limit
-                : ordinary + in(edit.internalQueues, vhost).size() >= limit;
+                ? !queue.kind().isInternal() && ordinaryCount >= limit
+                : ordinaryCount + inVhost(edit.internalQueues, vhost).size() >= limit;
     }
 
     static Outcome deleteQueue(ImageEdit edit, QueueName name) {
-        ExchangeDefinition exchange = edit.exchange(DelayQueue.exchange(name));
+        ExchangeDefinition exchange = edit.exchange(DelayQueue.exchangeOf(name));
         if (exchange != null
                 && DelayQueue.isNeededBy(exchange)
-                && DelayQueue.name(exchange.name()).equals(name)) {
+                && DelayQueue.nameFor(exchange.name()).equals(name)) {
             return Outcome.refused(
                     RefusalKind.ACCESS_REFUSED,
                     "queue " + name + " has the delayed messages of exchange " + exchange.name()
                             + ". It is deleted with the exchange.");
         }
-        return edit.deleteQueue(name) ? Outcome.DELETED : noQueue(name);
+        return edit.deleteQueue(name) ? Outcome.DELETED : queueNotFound(name);
     }
 
-    private static @Nullable Outcome endsMissing(ImageEdit edit, BindingDefinition binding) {
+    private static @Nullable Outcome validateEndpoints(ImageEdit edit, BindingDefinition binding) {
         Target target = Target.of(binding);
-        boolean toDefault = target.kind() == Kind.EXCHANGE && target.name().isEmpty();
-        if (binding.source().value().isEmpty() || toDefault) {
-            return onDefaultExchange();
+        boolean targetsDefaultExchange =
+                target.kind() == Kind.EXCHANGE && target.name().isEmpty();
+        if (binding.source().value().isEmpty() || targetsDefaultExchange) {
+            return defaultExchangeRefusal();
         }
         if (edit.exchange(binding.source()) == null) {
-            return noExchange(binding.source());
+            return exchangeNotFound(binding.source());
         }
         if (edit.exists(target)) {
             return null;
         }
         return target.kind() == Kind.QUEUE
-                ? noQueue(new QueueName(target.vhost(), target.name()))
-                : noExchange(new ExchangeName(target.vhost(), target.name()));
+                ? queueNotFound(new QueueName(target.vhost(), target.name()))
+                : exchangeNotFound(new ExchangeName(target.vhost(), target.name()));
     }
 
     /** The number of queues that a vhost may have; negative: no limit. */
-    private static long queuesMax(ImageEdit edit, VhostName vhost) {
-        ParameterDefinition limits = in(edit.parameters, vhost).get(VHOST_LIMITS);
+    private static long maxQueues(ImageEdit edit, VhostName vhost) {
+        ParameterDefinition limits = inVhost(edit.parameters, vhost).get(VHOST_LIMITS);
         if (limits != null && limits.value() instanceof Map<?, ?> map && map.get("max-queues") instanceof Number max) {
             return max.longValue();
         }
         return -1;
     }
 
-    private static Outcome locked(QueueName name) {
+    private static Outcome queueLocked(QueueName name) {
         return Outcome.refused(
                 RefusalKind.RESOURCE_LOCKED,
                 "cannot obtain exclusive access to locked queue " + name
@@ -167,15 +168,15 @@ final class TopologyRules {
                         + " not match that of the original declaration.");
     }
 
-    private static Outcome onDefaultExchange() {
+    private static Outcome defaultExchangeRefusal() {
         return Outcome.refused(RefusalKind.ACCESS_REFUSED, "operation not permitted on the default exchange");
     }
 
-    private static Outcome noExchange(ExchangeName name) {
+    private static Outcome exchangeNotFound(ExchangeName name) {
         return Outcome.refused(RefusalKind.NOT_FOUND, "no exchange " + name);
     }
 
-    private static Outcome noQueue(QueueName name) {
+    private static Outcome queueNotFound(QueueName name) {
         return Outcome.refused(RefusalKind.NOT_FOUND, "no queue " + name);
     }
 }

@@ -18,7 +18,7 @@ public record VhostReplicationState(
         Pair pair,
         List<String> source,
         long epochBase,
-        ReplicationProgress copied,
+        ReplicationProgress progress,
         List<String> users,
         ReplicationLineage history) {
     /** The name under which lists of shovels show a replication link. */
@@ -58,13 +58,13 @@ public record VhostReplicationState(
     public record ReplicationProgress(long untilMillis, long activeBase, long activeIndex, long activeRevision) {
         public static final ReplicationProgress NOTHING = new ReplicationProgress(0, 0, 0, 0);
 
-        public ReplicationProgress until(long millis) {
+        public ReplicationProgress withUntilMillis(long millis) {
             return new ReplicationProgress(millis, activeBase, activeIndex, activeRevision);
         }
     }
 
     /** What clients are told. */
-    public static String refusal(VhostName vhost) {
+    public static String passiveMessage(VhostName vhost) {
         return "vhost '" + vhost + "' is passive: it replicates from another cluster. Use the active cluster, or run"
                 + " 'leveretctl standby promote' here";
     }
@@ -74,37 +74,38 @@ public record VhostReplicationState(
         return !pair.id().isEmpty();
     }
 
-    public VhostReplicationState with(Role next) {
-        return new VhostReplicationState(revision, next, pair, source, epochBase, copied, users, history);
+    public VhostReplicationState with(Role newValue) {
+        return new VhostReplicationState(revision, newValue, pair, source, epochBase, progress, users, history);
     }
 
-    public VhostReplicationState with(Pair next) {
-        return new VhostReplicationState(revision, role, next, source, epochBase, copied, users, history);
+    public VhostReplicationState with(Pair newValue) {
+        return new VhostReplicationState(revision, role, newValue, source, epochBase, progress, users, history);
     }
 
-    public VhostReplicationState with(ReplicationProgress next) {
-        return new VhostReplicationState(revision, role, pair, source, epochBase, next, users, history);
+    public VhostReplicationState with(ReplicationProgress newValue) {
+        return new VhostReplicationState(revision, role, pair, source, epochBase, newValue, users, history);
     }
 
     public VhostReplicationState withSource(List<String> uris) {
-        return new VhostReplicationState(revision, role, pair, List.copyOf(uris), epochBase, copied, users, history);
+        return new VhostReplicationState(revision, role, pair, List.copyOf(uris), epochBase, progress, users, history);
     }
 
     public VhostReplicationState withEpochBase(long base) {
-        return new VhostReplicationState(revision, role, pair, source, base, copied, users, history);
+        return new VhostReplicationState(revision, role, pair, source, base, progress, users, history);
     }
 
     public VhostReplicationState withUsers(Collection<String> names) {
-        return new VhostReplicationState(revision, role, pair, source, epochBase, copied, List.copyOf(names), history);
+        return new VhostReplicationState(
+                revision, role, pair, source, epochBase, progress, List.copyOf(names), history);
     }
 
-    public VhostReplicationState with(ReplicationLineage next) {
-        return new VhostReplicationState(revision, role, pair, source, epochBase, copied, users, next);
+    public VhostReplicationState with(ReplicationLineage newValue) {
+        return new VhostReplicationState(revision, role, pair, source, epochBase, progress, users, newValue);
     }
 
     /** This as the next revision. */
-    public VhostReplicationState revised() {
-        return new VhostReplicationState(revision + 1, role, pair, source, epochBase, copied, users, history);
+    public VhostReplicationState nextRevision() {
+        return new VhostReplicationState(revision + 1, role, pair, source, epochBase, progress, users, history);
     }
 
     /** Without the URIs, because those have passwords. */

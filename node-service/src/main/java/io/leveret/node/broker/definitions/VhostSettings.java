@@ -20,8 +20,8 @@ public record VhostSettings(
         this(isTraced, defaultQueueType, null);
     }
 
-    public VhostSettings with(boolean isTracedNow, @Nullable String queueType) {
-        return new VhostSettings(isTracedNow, queueType, federationName);
+    public VhostSettings withTracingAndQueueType(boolean traced, @Nullable String queueType) {
+        return new VhostSettings(traced, queueType, federationName);
     }
 
     public VhostSettings withFederationName(String name) {

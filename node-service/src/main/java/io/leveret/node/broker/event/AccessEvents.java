@@ -28,63 +28,65 @@ final class AccessEvents {
         this.after = after;
     }
 
-    void ofUsers(Set<UserName> changed) {
-        if (changed.isEmpty()) {
+    void addUserEvents(Set<UserName> changedUsers) {
+        if (changedUsers.isEmpty()) {
             return;
         }
-        changed.forEach(each -> ofUser(each, before.user(each), after.user(each)));
+        changedUsers.forEach(user -> addEventsForUser(user, before.user(user), after.user(user)));
         Set<VhostName> vhosts = new TreeSet<>(before.vhosts().keySet());
         vhosts.addAll(after.vhosts().keySet());
         for (VhostName vhost : vhosts) {
             // The permissions of a deleted user go without events.
-            Predicate<UserName> isConcerned = user -> changed.contains(user) && after.user(user) != null;
+            Predicate<UserName> isAffected = user -> changedUsers.contains(user) && after.user(user) != null;
             EventCollector.compare(
-                    some(before.permissions(vhost), each -> isConcerned.test(each.user())),
-                    some(after.permissions(vhost), each -> isConcerned.test(each.user())),
+                    filter(before.permissions(vhost), permission -> isAffected.test(permission.user())),
+                    filter(after.permissions(vhost), permission -> isAffected.test(permission.user())),
                     PermissionDefinition::user,
-                    (earlier, each) -> events.add("permission.created", fields(each)),
-                    each -> events.add("permission.deleted", holder(each.user(), vhost)));
+                    (previous, permission) -> events.add("permission.created", fields(permission)),
+                    permission -> events.add("permission.deleted", userAndVhostFields(permission.user(), vhost)));
             EventCollector.compare(
-                    some(before.topicPermissions(vhost), each -> isConcerned.test(each.user())),
-                    some(after.topicPermissions(vhost), each -> isConcerned.test(each.user())),
-                    each -> List.of(each.user(), each.exchange()),
-                    (earlier, each) -> events.add("topic.permission.created", fields(each)),
-                    each -> {
-                        Map<String, Object> fields = new HashMap<>(holder(each.user(), vhost));
-                        fields.put("exchange", each.exchange());
+                    filter(before.topicPermissions(vhost), permission -> isAffected.test(permission.user())),
+                    filter(after.topicPermissions(vhost), permission -> isAffected.test(permission.user())),
+                    permission -> List.of(permission.user(), permission.exchange()),
+                    (previous, permission) -> events.add("topic.permission.created", fields(permission)),
+                    permission -> {
+                        Map<String, Object> fields = new HashMap<>(userAndVhostFields(permission.user(), vhost));
+                        fields.put("exchange", permission.exchange());
                         events.add("topic.permission.deleted", fields);
                     });
         }
     }
 
-    private static <T> List<T> some(Collection<T> all, Predicate<T> isConcerned) {
-        return all.stream().filter(isConcerned).toList();
+    private static <T> List<T> filter(Collection<T> elements, Predicate<T> isAffected) {
+        return elements.stream().filter(isAffected).toList();
     }
 
-    private void ofUser(UserName name, @Nullable UserDefinition was, @Nullable UserDefinition is) {
-        Map<String, Object> named = Map.of("name", name.value());
-        if (is == null) {
-            if (was != null) {
-                events.add("user.deleted", named);
+    private void addEventsForUser(UserName name, @Nullable UserDefinition previous, @Nullable UserDefinition current) {
+        Map<String, Object> identityFields = Map.of("name", name.value());
+        if (current == null) {
+            if (previous != null) {
+                events.add("user.deleted", identityFields);
             }
             return;
         }
-        if (was == null) {
-            events.add("user.created", named);
-        } else if (!was.passwordHash().equals(is.passwordHash())) {
-            events.add(is.passwordHash().isEmpty() ? "user.password.cleared" : "user.password.changed", named);
+        if (previous == null) {
+            events.add("user.created", identityFields);
+        } else if (!previous.passwordHash().equals(current.passwordHash())) {
+            events.add(
+                    current.passwordHash().isEmpty() ? "user.password.cleared" : "user.password.changed",
+                    identityFields);
         }
-        if (!is.tags().equals(was == null ? List.of() : was.tags())) {
-            events.add("user.tags.set", Map.of("name", name.value(), "tags", is.tags()));
+        if (!current.tags().equals(previous == null ? List.of() : previous.tags())) {
+            events.add("user.tags.set", Map.of("name", name.value(), "tags", current.tags()));
         }
     }
 
-    private static Map<String, Object> holder(UserName user, VhostName vhost) {
+    private static Map<String, Object> userAndVhostFields(UserName user, VhostName vhost) {
         return Map.of("user", user.value(), "vhost", vhost.value());
     }
 
     private static Map<String, Object> fields(PermissionDefinition permission) {
-        Map<String, Object> fields = new HashMap<>(holder(permission.user(), permission.vhost()));
+        Map<String, Object> fields = new HashMap<>(userAndVhostFields(permission.user(), permission.vhost()));
         fields.put("configure", permission.configure());
         fields.put("write", permission.write());
         fields.put("read", permission.read());
@@ -92,7 +94,7 @@ final class AccessEvents {
     }
 
     private static Map<String, Object> fields(TopicPermissionDefinition permission) {
-        Map<String, Object> fields = new HashMap<>(holder(permission.user(), permission.vhost()));
+        Map<String, Object> fields = new HashMap<>(userAndVhostFields(permission.user(), permission.vhost()));
         fields.put("exchange", permission.exchange());
         fields.put("write", permission.write());
         fields.put("read", permission.read());
@@ -100,30 +102,30 @@ final class AccessEvents {
     }
 
     /** The limits of users. An event has only the limits that were changed. */
-    void ofLimits() {
+    void addLimitEvents() {
         EventCollector.compare(
                 before.userLimits().entrySet(),
                 after.userLimits().entrySet(),
                 Map.Entry::getKey,
-                (earlier, each) ->
-                        ofLimits(each.getKey(), earlier == null ? Map.of() : earlier.getValue(), each.getValue()),
-                each -> {
-                    if (after.user(each.getKey()) != null) {
-                        ofLimits(each.getKey(), each.getValue(), Map.of());
+                (previous, entry) -> addLimitEvents(
+                        entry.getKey(), previous == null ? Map.of() : previous.getValue(), entry.getValue()),
+                entry -> {
+                    if (after.user(entry.getKey()) != null) {
+                        addLimitEvents(entry.getKey(), entry.getValue(), Map.of());
                     }
                 });
     }
 
-    private void ofLimits(UserName user, Map<String, Object> was, Map<String, Object> is) {
-        Map<String, Object> set = new HashMap<>(is);
-        set.entrySet().removeIf(each -> Objects.equals(was.get(each.getKey()), each.getValue()));
-        Map<String, Object> named = Map.of("name", "limits", "username", user.value());
-        if (!set.isEmpty()) {
-            set.putAll(named);
-            events.add("user.limits.set", set);
+    private void addLimitEvents(UserName user, Map<String, Object> previous, Map<String, Object> current) {
+        Map<String, Object> changedLimits = new HashMap<>(current);
+        changedLimits.entrySet().removeIf(entry -> Objects.equals(previous.get(entry.getKey()), entry.getValue()));
+        Map<String, Object> identityFields = Map.of("name", "limits", "username", user.value());
+        if (!changedLimits.isEmpty()) {
+            changedLimits.putAll(identityFields);
+            events.add("user.limits.set", changedLimits);
         }
-        if (!is.keySet().containsAll(was.keySet())) {
-            events.add("user.limits.cleared", named);
+        if (!current.keySet().containsAll(previous.keySet())) {
+            events.add("user.limits.cleared", identityFields);
         }
     }
 }

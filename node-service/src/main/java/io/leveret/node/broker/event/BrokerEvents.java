@@ -18,13 +18,13 @@ import java.util.function.Consumer;
 public final class BrokerEvents {
     private static final int PERSISTENT = 2;
     private static final byte[] NO_BODY = {};
-    private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final int KEPT_BYTES = 2 << 20;
+    private static final long WATCH_DURATION_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int MAX_RECENT_BYTES = 2 << 20;
 
     private final Definitions definitions;
     private final NodeClock clock;
     private final Consumer<Message> publisher;
-    private final RecentItems<Message> recent = new RecentItems<>(KEPT_BYTES, Message::memoryBytes);
+    private final RecentItems<Message> recentEvents = new RecentItems<>(MAX_RECENT_BYTES, Message::memoryBytes);
     private volatile long watchEndNanos;
 
     /** @param publisher gets the messages, and must not block */
@@ -37,17 +37,17 @@ public final class BrokerEvents {
 
     /** The events of this node. They are collected for 30 seconds after each call, so a reader that dies leaves no work. */
     public RecentItems<Message> watch() {
-        watchEndNanos = clock.nanoTime() + WATCH_NANOS;
-        return recent;
+        watchEndNanos = clock.nanoTime() + WATCH_DURATION_NANOS;
+        return recentEvents;
     }
 
-    private boolean areWatched() {
+    private boolean isWatched() {
         return watchEndNanos - clock.nanoTime() > 0;
     }
 
     /** Whether anybody watches, or is bound to the exchange. Ask before you collect the fields of an event. */
-    public boolean areWanted() {
-        return areWatched()
+    public boolean hasSubscribers() {
+        return isWatched()
                 || !definitions
                         .image()
                         .bindingsFrom(PredeclaredExchanges.EVENTS)
@@ -69,8 +69,8 @@ public final class BrokerEvents {
                 .timestamp(now / 1000)
                 .toBytes();
         Message event = new Message(PredeclaredExchanges.EVENTS.value(), kind, properties, NO_BODY, false);
-        if (areWatched()) {
-            recent.add(event);
+        if (isWatched()) {
+            recentEvents.add(event);
         }
         publisher.accept(event);
     }

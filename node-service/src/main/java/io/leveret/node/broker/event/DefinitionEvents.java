@@ -19,7 +19,7 @@ public final class DefinitionEvents {
     private final BrokerEvents events;
     private final Executor executor;
 
-    private final AtomicLong dropped = new AtomicLong();
+    private final AtomicLong droppedChanges = new AtomicLong();
 
     /** @param executor runs one task at a time, in order, and rejects those that would wait in too long a queue */
     public DefinitionEvents(BrokerEvents events, Executor executor) {
@@ -28,41 +28,41 @@ public final class DefinitionEvents {
     }
 
     /** This node has proposed the change, and it has taken effect. */
-    public void changed(AuthoredChange change) {
-        if (!events.areWanted()) {
+    public void onChanged(AuthoredChange change) {
+        if (!events.hasSubscribers()) {
             return;
         }
         try {
             executor.execute(() -> publish(change));
-        } catch (RejectedExecutionException tooMany) {
-            if (dropped.getAndIncrement() == 0) {
+        } catch (RejectedExecutionException queueFull) {
+            if (droppedChanges.getAndIncrement() == 0) {
                 LOG.warn("dropping definition events for amq.rabbitmq.event: the backlog is full");
             }
         }
     }
 
     private void publish(AuthoredChange change) {
-        of(change).forEach(each -> events.publish(each.kind(), each.fields()));
-        long lost = dropped.getAndSet(0);
-        if (lost > 0) {
-            LOG.warn("the events of {} changed definitions were dropped", lost);
+        eventsFor(change).forEach(event -> events.publish(event.kind(), event.fields()));
+        long droppedCount = droppedChanges.getAndSet(0);
+        if (droppedCount > 0) {
+            LOG.warn("the events of {} changed definitions were dropped", droppedCount);
         }
     }
 
     /** The events of a change. */
-    static List<BrokerEvent> of(AuthoredChange change) {
-        EventCollector list = new EventCollector(change.author());
-        SettingEvents settings = new SettingEvents(list, change.before(), change.after());
-        AccessEvents access = new AccessEvents(list, change.before(), change.after());
-        settings.ofVhosts(change.delta());
-        TopologyEvents.add(list, change);
-        access.ofUsers(change.delta().access());
-        settings.ofPolicies(change.delta().policies());
+    static List<BrokerEvent> eventsFor(AuthoredChange change) {
+        EventCollector collector = new EventCollector(change.author());
+        SettingEvents settings = new SettingEvents(collector, change.before(), change.after());
+        AccessEvents access = new AccessEvents(collector, change.before(), change.after());
+        settings.addVhostEvents(change.delta());
+        TopologyEvents.add(collector, change);
+        access.addUserEvents(change.delta().access());
+        settings.addPolicyEvents(change.delta().policies());
         if (change.delta().hasParameters()) {
-            access.ofLimits();
-            settings.ofParameters();
+            access.addLimitEvents();
+            settings.addParameterEvents();
         }
-        change.delta().vhostsDeleted().forEach(each -> list.add("vhost.deleted", Map.of("name", each.value())));
-        return list.all();
+        change.delta().vhostsDeleted().forEach(vhost -> collector.add("vhost.deleted", Map.of("name", vhost.value())));
+        return collector.events();
     }
 }

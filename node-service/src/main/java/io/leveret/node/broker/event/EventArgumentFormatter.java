@@ -16,25 +16,28 @@ public final class EventArgumentFormatter {
     private EventArgumentFormatter() {}
 
     /** One text for each entry of the table. */
-    public static List<String> of(Map<String, ? extends @Nullable Object> table) {
+    public static List<String> format(Map<String, ? extends @Nullable Object> table) {
         return table.entrySet().stream()
-                .map(each -> "{" + quoted(each.getKey()) + "," + typed(each.getValue()) + "}")
+                .map(entry -> "{" + quote(entry.getKey()) + "," + formatWithType(entry.getValue()) + "}")
                 .toList();
     }
 
-    private static String typed(@Nullable Object value) {
-        return FieldTableCodec.typeName(value) + "," + text(value);
+    private static String formatWithType(@Nullable Object value) {
+        return FieldTableCodec.typeName(value) + "," + formatValue(value);
     }
 
-    private static String text(@Nullable Object value) {
+    private static String formatValue(@Nullable Object value) {
         if (value instanceof String string) {
-            return quoted(string);
+            return quote(string);
         } else if (value instanceof Map<?, ?> map) {
             return map.entrySet().stream()
-                    .map(each -> "{" + quoted(String.valueOf(each.getKey())) + "," + typed(each.getValue()) + "}")
+                    .map(entry ->
+                            "{" + quote(String.valueOf(entry.getKey())) + "," + formatWithType(entry.getValue()) + "}")
                     .collect(Collectors.joining(",", "[", "]"));
         } else if (value instanceof List<?> list) {
-            return list.stream().map(each -> "{" + typed(each) + "}").collect(Collectors.joining(",", "[", "]"));
+            return list.stream()
+                    .map(each -> "{" + formatWithType(each) + "}")
+                    .collect(Collectors.joining(",", "[", "]"));
         } else if (value instanceof Date date) {
             return String.valueOf(date.getTime() / 1000);
         } else if (value instanceof byte[] bytes) {
@@ -43,7 +46,7 @@ public final class EventArgumentFormatter {
         return value == null ? "undefined" : value.toString();
     }
 
-    private static String quoted(String text) {
+    private static String quote(String text) {
         return "<<\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\">>";
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the events of one change. One thread. */
 final class EventCollector {
-    private static final String AUTHOR = "user_who_performed_action";
+    private static final String AUTHOR_FIELD = "user_who_performed_action";
 
     private final String author;
     private final List<BrokerEvent> events = new ArrayList<>();
@@ -23,36 +23,38 @@ final class EventCollector {
         this.author = author;
     }
 
-    List<BrokerEvent> all() {
+    List<BrokerEvent> events() {
         return events;
     }
 
     void add(String kind, Map<String, ?> fields) {
-        Map<String, Object> all = new LinkedHashMap<>(fields);
-        all.put(AUTHOR, author);
-        events.add(new BrokerEvent(kind, all));
+        Map<String, Object> allFields = new LinkedHashMap<>(fields);
+        allFields.put(AUTHOR_FIELD, author);
+        events.add(new BrokerEvent(kind, allFields));
     }
 
     /**
      * Compares two states of a collection.
      *
-     * @param set gets each element that is new or has changed, with its earlier state
-     * @param cleared gets each element that is gone
+     * @param onSet gets each element that is new or has changed, with its earlier state
+     * @param onCleared gets each element that is gone
      */
     static <K, T> void compare(
             Collection<T> before,
             Collection<T> after,
-            Function<T, K> key,
-            BiConsumer<@Nullable T, T> set,
-            Consumer<T> cleared) {
-        Map<K, T> left = new HashMap<>();
-        before.forEach(each -> left.put(key.apply(each), each));
-        for (T each : after) {
-            T earlier = left.remove(key.apply(each));
-            if (!Objects.equals(earlier, each)) {
-                set.accept(earlier, each);
+            Function<T, K> keyFunction,
+            BiConsumer<@Nullable T, T> onSet,
+            Consumer<T> onCleared) {
+        Map<K, T> unmatched = new HashMap<>();
+        before.forEach(element -> unmatched.put(keyFunction.apply(element), element));
+        for (T element : after) {
+            T previous = unmatched.remove(keyFunction.apply(element));
+            if (!Objects.equals(previous, element)) {
+                onSet.accept(previous, element);
             }
         }
-        before.stream().filter(each -> left.containsKey(key.apply(each))).forEach(cleared);
+        before.stream()
+                .filter(element -> unmatched.containsKey(keyFunction.apply(element)))
+                .forEach(onCleared);
     }
 }

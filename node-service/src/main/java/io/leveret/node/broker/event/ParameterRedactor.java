@@ -11,26 +11,26 @@ import org.jspecify.annotations.Nullable;
  * named so. Pure.
  */
 public final class ParameterRedactor {
-    private static final String HIDDEN = "(hidden)";
+    private static final String PLACEHOLDER = "(hidden)";
 
     private ParameterRedactor() {}
 
     /** The same JSON value without passwords. */
-    public static @Nullable Object hiddenIn(@Nullable Object value) {
+    public static @Nullable Object redact(@Nullable Object value) {
         if (value instanceof String text) {
-            return UriPasswords.hiddenIn(text, HIDDEN);
+            return UriPasswords.hiddenIn(text, PLACEHOLDER);
         } else if (value instanceof List<?> list) {
             return list.stream()
-                    .<@Nullable Object>map(ParameterRedactor::hiddenIn)
+                    .<@Nullable Object>map(ParameterRedactor::redact)
                     .toList();
         } else if (value instanceof Map<?, ?> map) {
-            Map<String, @Nullable Object> shown = new LinkedHashMap<>();
-            map.forEach((key, inside) -> {
+            Map<String, @Nullable Object> redacted = new LinkedHashMap<>();
+            map.forEach((key, fieldValue) -> {
                 String name = String.valueOf(key);
-                boolean isSecret = name.contains("password") && inside instanceof String;
-                shown.put(name, isSecret ? HIDDEN : hiddenIn(inside));
+                boolean isSecret = name.contains("password") && fieldValue instanceof String;
+                redacted.put(name, isSecret ? PLACEHOLDER : redact(fieldValue));
             });
-            return shown;
+            return redacted;
         }
         return value;
     }

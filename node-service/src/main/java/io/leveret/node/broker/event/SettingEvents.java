@@ -31,18 +31,18 @@ final class SettingEvents {
     }
 
     /** New and changed vhosts. */
-    void ofVhosts(DefinitionsDelta delta) {
-        for (VhostName each : delta.vhostsCreated()) {
-            events.add("vhost.created", fields(each));
+    void addVhostEvents(DefinitionsDelta delta) {
+        for (VhostName vhost : delta.vhostsCreated()) {
+            events.add("vhost.created", fields(vhost));
         }
         // A delta does not list changed vhosts.
         if (delta.equals(DefinitionsDelta.NONE) || delta.hasParameters()) {
-            for (VhostDefinition each : after.vhosts().values()) {
-                VhostDefinition was = before.vhost(each.name());
-                boolean isSame =
-                        each.equals(was) && before.vhostSettings(each.name()).equals(after.vhostSettings(each.name()));
-                if (was != null && !isSame) {
-                    events.add("vhost.updated", fields(each.name()));
+            for (VhostDefinition vhost : after.vhosts().values()) {
+                VhostDefinition previous = before.vhost(vhost.name());
+                boolean isUnchanged = vhost.equals(previous)
+                        && before.vhostSettings(vhost.name()).equals(after.vhostSettings(vhost.name()));
+                if (previous != null && !isUnchanged) {
+                    events.add("vhost.updated", fields(vhost.name()));
                 }
             }
         }
@@ -60,40 +60,42 @@ final class SettingEvents {
                 "default_queue_type", queueType == null ? "undefined" : queueType);
     }
 
-    void ofPolicies(Set<VhostName> changed) {
-        for (VhostName vhost : changed) {
+    void addPolicyEvents(Set<VhostName> changedVhosts) {
+        for (VhostName vhost : changedVhosts) {
             EventCollector.compare(
                     before.policies(vhost).values(),
                     after.policies(vhost).values(),
                     PolicyDefinition::name,
-                    (earlier, each) -> events.add("policy.set", fields(each)),
-                    each -> events.add("policy.cleared", named(each.name(), vhost)));
+                    (previous, policy) -> events.add("policy.set", fields(policy)),
+                    policy -> events.add("policy.cleared", identityFields(policy.name(), vhost)));
             EventCollector.compare(
                     before.operatorPolicies(vhost).values(),
                     after.operatorPolicies(vhost).values(),
                     PolicyDefinition::name,
-                    (earlier, each) -> {
-                        events.add("parameter.set", parameter(vhost, OPERATOR_POLICY, each.name(), content(each)));
-                        events.add("policy.set", fields(each));
+                    (previous, policy) -> {
+                        events.add(
+                                "parameter.set",
+                                parameterFields(vhost, OPERATOR_POLICY, policy.name(), policyBody(policy)));
+                        events.add("policy.set", fields(policy));
                     },
-                    each -> {
-                        events.add("parameter.cleared", parameter(vhost, OPERATOR_POLICY, each.name(), null));
-                        events.add("operator.policy.cleared", named(each.name(), vhost));
+                    policy -> {
+                        events.add("parameter.cleared", parameterFields(vhost, OPERATOR_POLICY, policy.name(), null));
+                        events.add("operator.policy.cleared", identityFields(policy.name(), vhost));
                     });
         }
     }
 
-    private static Map<String, Object> named(String name, VhostName vhost) {
+    private static Map<String, Object> identityFields(String name, VhostName vhost) {
         return Map.of("name", name, "vhost", vhost.value());
     }
 
     private static Map<String, Object> fields(PolicyDefinition policy) {
-        Map<String, Object> fields = new HashMap<>(content(policy));
-        fields.putAll(named(policy.name(), policy.vhost()));
+        Map<String, Object> fields = new HashMap<>(policyBody(policy));
+        fields.putAll(identityFields(policy.name(), policy.vhost()));
         return fields;
     }
 
-    private static Map<String, Object> content(PolicyDefinition policy) {
+    private static Map<String, Object> policyBody(PolicyDefinition policy) {
         return Map.of(
                 "pattern", policy.pattern(),
                 "apply-to", policy.applyTo().word(),
@@ -102,50 +104,54 @@ final class SettingEvents {
     }
 
     /** Parameters of vhosts and of the cluster.  */
-    void ofParameters() {
+    void addParameterEvents() {
         Set<VhostName> vhosts = new TreeSet<>(before.vhosts().keySet());
         vhosts.addAll(after.vhosts().keySet());
         for (VhostName vhost : vhosts) {
             EventCollector.compare(
                     before.parameters(vhost),
                     after.parameters(vhost),
-                    each -> List.of(each.component(), each.name()),
-                    (earlier, each) -> set(each),
-                    this::cleared);
+                    parameter -> List.of(parameter.component(), parameter.name()),
+                    (previous, parameter) -> addParameterSet(parameter),
+                    this::addParameterCleared);
         }
         EventCollector.compare(
                 before.globalParameters().entrySet(),
                 after.globalParameters().entrySet(),
                 Map.Entry::getKey,
-                (earlier, each) -> events.add("parameter.set", parameter(null, GLOBAL, each.getKey(), each.getValue())),
-                each -> events.add("parameter.cleared", parameter(null, GLOBAL, each.getKey(), null)));
+                (previous, entry) ->
+                        events.add("parameter.set", parameterFields(null, GLOBAL, entry.getKey(), entry.getValue())),
+                entry -> events.add("parameter.cleared", parameterFields(null, GLOBAL, entry.getKey(), null)));
     }
 
-    private void set(ParameterDefinition each) {
-        events.add("parameter.set", parameter(each.vhost(), each.component(), each.name(), each.value()));
-        if (each.component().equals(VHOST_LIMITS) && each.value() instanceof Map<?, ?> limits) {
-            Map<String, Object> fields = new HashMap<>(named(each.name(), each.vhost()));
+    private void addParameterSet(ParameterDefinition parameter) {
+        events.add(
+                "parameter.set",
+                parameterFields(parameter.vhost(), parameter.component(), parameter.name(), parameter.value()));
+        if (parameter.component().equals(VHOST_LIMITS) && parameter.value() instanceof Map<?, ?> limits) {
+            Map<String, Object> fields = new HashMap<>(identityFields(parameter.name(), parameter.vhost()));
             limits.forEach((limit, value) -> fields.put(String.valueOf(limit), value));
             events.add("vhost.limits.set", fields);
         }
     }
 
-    private void cleared(ParameterDefinition each) {
-        events.add("parameter.cleared", parameter(each.vhost(), each.component(), each.name(), null));
-        if (each.component().equals(VHOST_LIMITS)) {
-            events.add("vhost.limits.cleared", named(each.name(), each.vhost()));
+    private void addParameterCleared(ParameterDefinition parameter) {
+        events.add(
+                "parameter.cleared", parameterFields(parameter.vhost(), parameter.component(), parameter.name(), null));
+        if (parameter.component().equals(VHOST_LIMITS)) {
+            events.add("vhost.limits.cleared", identityFields(parameter.name(), parameter.vhost()));
         }
     }
 
-    private static Map<String, Object> parameter(
+    private static Map<String, Object> parameterFields(
             @Nullable VhostName vhost, String component, String name, @Nullable Object value) {
         Map<String, Object> fields = new HashMap<>(Map.of("component", component, "name", name));
         if (vhost != null) {
             fields.put("vhost", vhost.value());
         }
-        Object shown = ParameterRedactor.hiddenIn(value);
-        if (shown != null) {
-            fields.put("value", shown);
+        Object redacted = ParameterRedactor.redact(value);
+        if (redacted != null) {
+            fields.put("value", redacted);
         }
         return fields;
     }

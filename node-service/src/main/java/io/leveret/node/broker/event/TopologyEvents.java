@@ -17,25 +17,27 @@ final class TopologyEvents {
 
     static void add(EventCollector events, AuthoredChange change) {
         DefinitionsDelta delta = change.delta();
-        delta.exchangesDeclared().forEach(each -> events.add("exchange.created", created(each)));
-        delta.queuesDeclared().forEach(each -> events.add("queue.created", created(each, change.after())));
-        delta.bindingsAdded().forEach(each -> events.add("binding.created", fields(each)));
-        delta.bindingsRemoved().forEach(each -> events.add("binding.deleted", fields(each)));
+        delta.exchangesDeclared().forEach(exchange -> events.add("exchange.created", creationFields(exchange)));
+        delta.queuesDeclared().forEach(queue -> events.add("queue.created", creationFields(queue, change.after())));
+        delta.bindingsAdded().forEach(binding -> events.add("binding.created", fields(binding)));
+        delta.bindingsRemoved().forEach(binding -> events.add("binding.deleted", fields(binding)));
         delta.queuesDeleted()
-                .forEach(each -> events.add(
+                .forEach(queue -> events.add(
                         "queue.deleted",
-                        named(each.name().value(), each.name().vhost().value())));
+                        identityFields(
+                                queue.name().value(), queue.name().vhost().value())));
         delta.exchangesDeleted()
-                .forEach(each -> events.add(
+                .forEach(exchange -> events.add(
                         "exchange.deleted",
-                        named(each.name().value(), each.name().vhost().value())));
+                        identityFields(
+                                exchange.name().value(), exchange.name().vhost().value())));
     }
 
-    private static Map<String, Object> named(String name, String vhost) {
+    private static Map<String, Object> identityFields(String name, String vhost) {
         return Map.of("name", name, "vhost", vhost);
     }
 
-    private static Map<String, Object> created(ExchangeDefinition exchange) {
+    private static Map<String, Object> creationFields(ExchangeDefinition exchange) {
         return Map.of(
                 "name", exchange.name().value(),
                 "vhost", exchange.name().vhost().value(),
@@ -43,18 +45,18 @@ final class TopologyEvents {
                 "durable", exchange.isDurable(),
                 "auto_delete", exchange.isAutoDelete(),
                 "internal", exchange.isInternal(),
-                "arguments", EventArgumentFormatter.of(exchange.arguments()),
+                "arguments", EventArgumentFormatter.format(exchange.arguments()),
                 "policy", "");
     }
 
-    private static Map<String, Object> created(QueueDefinition queue, DefinitionsImage image) {
+    private static Map<String, Object> creationFields(QueueDefinition queue, DefinitionsImage image) {
         QueueOwner owner = image.owner(queue.name());
-        Map<String, Object> fields =
-                new HashMap<>(named(queue.name().value(), queue.name().vhost().value()));
+        Map<String, Object> fields = new HashMap<>(
+                identityFields(queue.name().value(), queue.name().vhost().value()));
         fields.put("durable", queue.isDurable());
         fields.put("auto_delete", queue.isAutoDelete());
         fields.put("exclusive", queue.isExclusive());
-        fields.put("arguments", EventArgumentFormatter.of(queue.arguments()));
+        fields.put("arguments", EventArgumentFormatter.format(queue.arguments()));
         fields.put("owner_pid", owner == null ? "" : owner.toString());
         if (queue.isQuorum()) {
             fields.put("type", "rabbit_quorum_queue");
@@ -69,7 +71,7 @@ final class TopologyEvents {
                 "destination_name", binding.destination().name(),
                 "destination_kind", binding.destination().kind().name().toLowerCase(Locale.ROOT),
                 "routing_key", binding.bindingKey(),
-                "arguments", EventArgumentFormatter.of(binding.arguments()),
+                "arguments", EventArgumentFormatter.format(binding.arguments()),
                 "vhost", binding.source().vhost().value());
     }
 }

@@ -4,5 +4,5 @@ package io.leveret.node.broker.exchange;
 @FunctionalInterface
 interface BindingTable {
     /** Adds the destinations of a message. */
-    void match(RoutingInput keys, Matches matches);
+    void match(RoutingInput input, Matches matches);
 }

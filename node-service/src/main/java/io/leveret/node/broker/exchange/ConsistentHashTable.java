@@ -21,34 +21,35 @@ import org.jspecify.annotations.Nullable;
 final class ConsistentHashTable implements BindingTable {
     static final String TYPE = "x-consistent-hash";
 
-    private static final String HEADER = "hash-header";
-    private static final String PROPERTY = "hash-property";
-    private static final Map<String, Property> PROPERTIES = Map.of(
+    private static final String HASH_HEADER_ARGUMENT = "hash-header";
+    private static final String HASH_PROPERTY_ARGUMENT = "hash-property";
+    private static final Map<String, Property> HASHABLE_PROPERTIES = Map.of(
             "correlation_id", Property.CORRELATION_ID,
             "message_id", Property.MESSAGE_ID,
             "timestamp", Property.TIMESTAMP);
-    private static final double UNIT = 0x1p-53;
+    private static final double DOUBLE_UNIT = 0x1p-53;
 
     private record WeightedDestination(Destination destination, long seed, double weight) {}
 
-    private final List<WeightedDestination> places;
+    private final List<WeightedDestination> destinations;
     private final @Nullable String header;
     private final @Nullable Property property;
 
     ConsistentHashTable(Map<String, Object> arguments, Collection<BindingDefinition> bindings) {
-        header = arguments.get(HEADER) instanceof String name ? name : null;
-        property = arguments.get(PROPERTY) instanceof String name ? PROPERTIES.get(name) : null;
+        header = arguments.get(HASH_HEADER_ARGUMENT) instanceof String name ? name : null;
+        property = arguments.get(HASH_PROPERTY_ARGUMENT) instanceof String name ? HASHABLE_PROPERTIES.get(name) : null;
         Map<Destination, Double> weights = new HashMap<>();
-        bindings.forEach(each -> weights.merge(each.destination(), weight(each.bindingKey()), Double::sum));
-        places = weights.entrySet().stream()
-                .map(each -> new WeightedDestination(
-                        each.getKey(),
-                        hash(each.getKey().kind() + " " + each.getKey().name()),
-                        each.getValue()))
+        bindings.forEach(
+                binding -> weights.merge(binding.destination(), parseWeight(binding.bindingKey()), Double::sum));
+        destinations = weights.entrySet().stream()
+                .map(entry -> new WeightedDestination(
+                        entry.getKey(),
+                        hash(entry.getKey().kind() + " " + entry.getKey().name()),
+                        entry.getValue()))
                 .toList();
     }
 
-    private static double weight(String routingKey) {
+    private static double parseWeight(String routingKey) {
         try {
             return Integer.parseInt(routingKey);
         } catch (NumberFormatException e) {
@@ -57,39 +58,39 @@ final class ConsistentHashTable implements BindingTable {
     }
 
     /** What is wrong with the arguments of an exchange of this type, as a sentence; empty if they are valid. */
-    static Optional<String> fault(Map<String, ? extends @Nullable Object> arguments) {
-        if (arguments.containsKey(HEADER) && arguments.containsKey(PROPERTY)) {
-            return Optional.of(HEADER + " and " + PROPERTY + " are mutually exclusive");
+    static Optional<String> validate(Map<String, ? extends @Nullable Object> arguments) {
+        if (arguments.containsKey(HASH_HEADER_ARGUMENT) && arguments.containsKey(HASH_PROPERTY_ARGUMENT)) {
+            return Optional.of(HASH_HEADER_ARGUMENT + " and " + HASH_PROPERTY_ARGUMENT + " are mutually exclusive");
         }
-        Object name = arguments.get(PROPERTY);
-        return name == null || (name instanceof String && PROPERTIES.containsKey(name))
+        Object name = arguments.get(HASH_PROPERTY_ARGUMENT);
+        return name == null || (name instanceof String && HASHABLE_PROPERTIES.containsKey(name))
                 ? Optional.empty()
                 : Optional.of("Unsupported property: " + name);
     }
 
     /** What is wrong with the key of a binding, as a sentence; empty if it is valid. */
-    static Optional<String> fault(String routingKey) {
-        return weight(routingKey) >= 1
+    static Optional<String> validate(String routingKey) {
+        return parseWeight(routingKey) >= 1
                 ? Optional.empty()
                 : Optional.of("The binding key must be a number greater than 0, because it is a weight: '" + routingKey
                         + "'");
     }
 
-    boolean isByRoutingKey() {
+    boolean hashesRoutingKey() {
         return header == null && property == null;
     }
 
     @Override
-    public void match(RoutingInput keys, Matches matches) {
-        long value = hash(value(keys));
+    public void match(RoutingInput input, Matches matches) {
+        long valueHash = hash(valueToHash(input));
         WeightedDestination best = null;
-        double least = Double.POSITIVE_INFINITY;
-        for (WeightedDestination each : places) {
-            double drawn = ((mix(value ^ each.seed) >>> 11) + 0.5) * UNIT;
-            double score = -Math.log(drawn) / each.weight;
-            if (score < least) {
-                least = score;
-                best = each;
+        double bestScore = Double.POSITIVE_INFINITY;
+        for (WeightedDestination destination : destinations) {
+            double uniform = ((mix(valueHash ^ destination.seed) >>> 11) + 0.5) * DOUBLE_UNIT;
+            double score = -Math.log(uniform) / destination.weight;
+            if (score < bestScore) {
+                bestScore = score;
+                best = destination;
             }
         }
         if (best != null) {
@@ -97,21 +98,21 @@ final class ConsistentHashTable implements BindingTable {
         }
     }
 
-    private @Nullable Object value(RoutingInput keys) {
+    private @Nullable Object valueToHash(RoutingInput input) {
         if (header != null) {
-            return keys.headers().get(header);
+            return input.headers().get(header);
         } else if (property == null) {
-            return keys.routingKeys().get(0);
+            return input.routingKeys().get(0);
         } else if (property == Property.TIMESTAMP) {
-            return keys.properties().timestamp();
+            return input.properties().timestamp();
         }
-        return keys.properties().has(property) ? keys.properties().bytes(property) : null;
+        return input.properties().has(property) ? input.properties().bytes(property) : null;
     }
 
     private static long hash(@Nullable Object value) {
         long hash = 0xcbf29ce484222325L;
-        for (byte each : HeaderValues.bytes(value)) {
-            hash = (hash ^ each) * 0x100000001b3L;
+        for (byte octet : HeaderValues.toBytes(value)) {
+            hash = (hash ^ octet) * 0x100000001b3L;
         }
         return mix(hash);
     }

@@ -7,22 +7,22 @@ import io.leveret.node.broker.message.DelayHeader;
 /** Sends a message with a delay to the exchange's {@link DelayQueue}, and routes others as the inner type does. */
 final class DelayTable implements BindingTable {
     /** The argument of the exchange that names the inner type. */
-    static final String INNER_TYPE = "x-delayed-type";
+    static final String INNER_TYPE_ARGUMENT = "x-delayed-type";
 
     private final String queue;
     private final BindingTable inner;
 
     DelayTable(ExchangeDefinition exchange, BindingTable inner) {
-        this.queue = DelayQueue.name(exchange.name()).value();
+        this.queue = DelayQueue.nameFor(exchange.name()).value();
         this.inner = inner;
     }
 
     @Override
-    public void match(RoutingInput keys, Matches matches) {
-        if (DelayHeader.millis(keys.headers()) > 0) {
+    public void match(RoutingInput input, Matches matches) {
+        if (DelayHeader.millis(input.headers()) > 0) {
             matches.addQueue(queue);
         } else {
-            inner.match(keys, matches);
+            inner.match(input, matches);
         }
     }
 }

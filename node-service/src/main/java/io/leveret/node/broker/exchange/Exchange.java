@@ -21,7 +21,7 @@ public final class Exchange {
     private final ExchangeDefinition definition;
     private final @Nullable String alternate;
     private final BindingTable table;
-    private final RouteDependency basis;
+    private final RouteDependency dependency;
 
     /**
      * Prepares an exchange.
@@ -34,13 +34,13 @@ public final class Exchange {
         this.definition = definition;
         this.alternate = alternate;
         this.table = definition.type().equals(DelayQueue.TYPE)
-                ? new DelayTable(definition, table(innerType(definition), definition, bindings))
-                : table(definition.type(), definition, bindings);
-        this.basis = switch (definition.type()) {
+                ? new DelayTable(definition, createTable(innerType(definition), definition, bindings))
+                : createTable(definition.type(), definition, bindings);
+        this.dependency = switch (definition.type()) {
             case "fanout" -> RouteDependency.NOTHING;
             case "headers", DelayQueue.TYPE -> RouteDependency.PROPERTIES;
             default ->
-                table instanceof ConsistentHashTable hash && !hash.isByRoutingKey()
+                table instanceof ConsistentHashTable hashTable && !hashTable.hashesRoutingKey()
                         ? RouteDependency.PROPERTIES
                         : RouteDependency.KEYS;
         };
@@ -48,18 +48,18 @@ public final class Exchange {
 
     /** The type that decides about routing. A delayed-message exchange has one in its arguments. */
     private static String innerType(ExchangeDefinition exchange) {
-        return exchange.arguments().get(DelayTable.INNER_TYPE) instanceof String inner ? inner : "direct";
+        return exchange.arguments().get(DelayTable.INNER_TYPE_ARGUMENT) instanceof String inner ? inner : "direct";
     }
 
-    private static BindingTable table(
+    private static BindingTable createTable(
             String type, ExchangeDefinition definition, NavigableSet<BindingDefinition> bindings) {
         KeyIndex index = new KeyIndex(definition.name(), bindings);
         return switch (type) {
-            case "fanout" -> (keys, matches) -> bindings.forEach(each -> matches.add(each.destination()));
+            case "fanout" -> (input, matches) -> bindings.forEach(binding -> matches.add(binding.destination()));
             case "topic" -> new TopicTable(index);
             case "headers" -> new HeadersTable(bindings);
             case ConsistentHashTable.TYPE -> new ConsistentHashTable(definition.arguments(), bindings);
-            default -> (keys, matches) -> keys.routingKeys().forEach(key -> index.addEqual(key, matches));
+            default -> (input, matches) -> input.routingKeys().forEach(key -> index.addExactMatches(key, matches));
         };
     }
 
@@ -68,34 +68,34 @@ public final class Exchange {
     }
 
     /** The fault in an exchange of a known type, as a sentence; empty if it is valid. */
-    public static Optional<String> fault(ExchangeDefinition exchange) {
+    public static Optional<String> validate(ExchangeDefinition exchange) {
         String type = exchange.type();
         if (type.equals(DelayQueue.TYPE)) {
-            boolean isInnerKnown = exchange.arguments().get(DelayTable.INNER_TYPE) instanceof String inner
+            boolean isInnerTypeValid = exchange.arguments().get(DelayTable.INNER_TYPE_ARGUMENT) instanceof String inner
                     && isKnownType(inner)
                     && !inner.equals(type);
-            if (!isInnerKnown) {
+            if (!isInnerTypeValid) {
                 return Optional.of(
-                        "Invalid argument, '" + DelayTable.INNER_TYPE + "' must be an existing exchange type");
+                        "Invalid argument, '" + DelayTable.INNER_TYPE_ARGUMENT + "' must be an existing exchange type");
             }
             try {
-                DelayQueue.name(exchange.name());
+                DelayQueue.nameFor(exchange.name());
             } catch (IllegalArgumentException e) {
                 return Optional.of("the name of an exchange of type " + type + " has at most 243 bytes");
             }
             type = innerType(exchange);
         }
         return type.equals(ConsistentHashTable.TYPE)
-                ? ConsistentHashTable.fault(exchange.arguments())
+                ? ConsistentHashTable.validate(exchange.arguments())
                 : Optional.empty();
     }
 
     /** The fault in the key or the arguments of a binding, as a sentence; empty if they are valid. */
-    public static Optional<String> bindingFault(
+    public static Optional<String> validateBinding(
             ExchangeDefinition source, String routingKey, Map<String, ? extends @Nullable Object> arguments) {
         return switch (DelayQueue.isNeededBy(source) ? innerType(source) : source.type()) {
-            case "headers" -> HeadersTable.fault(arguments);
-            case ConsistentHashTable.TYPE -> ConsistentHashTable.fault(routingKey);
+            case "headers" -> HeadersTable.validate(arguments);
+            case ConsistentHashTable.TYPE -> ConsistentHashTable.validate(routingKey);
             default -> Optional.empty();
         };
     }
@@ -104,15 +104,15 @@ public final class Exchange {
         return definition;
     }
 
-    RouteDependency basis() {
-        return basis;
+    RouteDependency dependency() {
+        return dependency;
     }
 
     /** Adds the matches of all keys. If there are none, adds the alternate exchange. */
-    void match(RoutingInput keys, Matches matches) {
-        int before = matches.found();
-        table.match(keys, matches);
-        if (matches.found() == before && alternate != null) {
+    void match(RoutingInput input, Matches matches) {
+        int previousCount = matches.matchCount();
+        table.match(input, matches);
+        if (matches.matchCount() == previousCount && alternate != null) {
             matches.addExchange(alternate);
         }
     }

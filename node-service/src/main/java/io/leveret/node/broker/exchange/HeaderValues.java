@@ -17,54 +17,55 @@ import org.jspecify.annotations.Nullable;
 final class HeaderValues {
     private HeaderValues() {}
 
-    static boolean isEqual(@Nullable Object one, @Nullable Object other) {
-        if (one instanceof Number a && other instanceof Number b) {
-            return decimal(a).compareTo(decimal(b)) == 0;
+    static boolean isEqual(@Nullable Object left, @Nullable Object right) {
+        if (left instanceof Number a && right instanceof Number b) {
+            return toDecimal(a).compareTo(toDecimal(b)) == 0;
         }
-        boolean isMixed = (one instanceof String && other instanceof byte[])
-                || (one instanceof byte[] && other instanceof String);
-        return isMixed ? Arrays.equals(bytes(one), bytes(other)) : isSame(one, other);
+        boolean isStringAndBytes = (left instanceof String && right instanceof byte[])
+                || (left instanceof byte[] && right instanceof String);
+        return isStringAndBytes ? Arrays.equals(toBytes(left), toBytes(right)) : isStrictlyEqual(left, right);
     }
 
     /** Within an array or a table the types count, too. */
-    private static boolean isSame(@Nullable Object one, @Nullable Object other) {
-        if (one instanceof List<?> a && other instanceof List<?> b) {
-            return a.size() == b.size() && IntStream.range(0, a.size()).allMatch(at -> isSame(a.get(at), b.get(at)));
-        } else if (one instanceof Map<?, ?> a && other instanceof Map<?, ?> b) {
+    private static boolean isStrictlyEqual(@Nullable Object left, @Nullable Object right) {
+        if (left instanceof List<?> a && right instanceof List<?> b) {
+            return a.size() == b.size()
+                    && IntStream.range(0, a.size()).allMatch(index -> isStrictlyEqual(a.get(index), b.get(index)));
+        } else if (left instanceof Map<?, ?> a && right instanceof Map<?, ?> b) {
             return a.keySet().equals(b.keySet())
-                    && a.keySet().stream().allMatch(name -> isSame(a.get(name), b.get(name)));
+                    && a.keySet().stream().allMatch(name -> isStrictlyEqual(a.get(name), b.get(name)));
         }
-        return Objects.deepEquals(one, other);
+        return Objects.deepEquals(left, right);
     }
 
-    private static BigDecimal decimal(Number number) {
+    private static BigDecimal toDecimal(Number number) {
         if (number instanceof BigDecimal decimal) {
             return decimal;
         }
         double value = number.doubleValue();
-        boolean isFraction = number instanceof Double || number instanceof Float;
+        boolean isFloatingPoint = number instanceof Double || number instanceof Float;
         // Infinity and NaN have no decimal value.
-        return isFraction
+        return isFloatingPoint
                 ? (Double.isFinite(value) ? BigDecimal.valueOf(value) : BigDecimal.valueOf(Double.MAX_VALUE))
                 : BigDecimal.valueOf(number.longValue());
     }
 
     /** The same on every node and in every release, or a value would change its queue. */
-    static byte[] bytes(@Nullable Object value) {
-        return value instanceof byte[] bytes ? bytes : text(value).getBytes(UTF_8);
+    static byte[] toBytes(@Nullable Object value) {
+        return value instanceof byte[] bytes ? bytes : format(value).getBytes(UTF_8);
     }
 
-    private static String text(@Nullable Object value) {
+    private static String format(@Nullable Object value) {
         if (value instanceof byte[] bytes) {
             return new String(bytes, ISO_8859_1);
         } else if (value instanceof Date time) {
             return String.valueOf(time.getTime() / 1000);
         } else if (value instanceof List<?> list) {
-            return list.stream().map(HeaderValues::text).toList().toString();
+            return list.stream().map(HeaderValues::format).toList().toString();
         } else if (value instanceof Map<?, ?> table) {
-            Map<Object, String> texts = new LinkedHashMap<>();
-            table.forEach((name, each) -> texts.put(name, text(each)));
-            return texts.toString();
+            Map<Object, String> formatted = new LinkedHashMap<>();
+            table.forEach((name, element) -> formatted.put(name, format(element)));
+            return formatted.toString();
         }
         return String.valueOf(value);
     }

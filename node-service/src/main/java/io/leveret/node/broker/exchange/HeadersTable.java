@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeadersTable implements BindingTable {
     private static final String X_MATCH = "x-match";
-    private static final Set<String> RULES = Set.of("all", "any", "all-with-x", "any-with-x");
+    private static final Set<String> MATCH_MODES = Set.of("all", "any", "all-with-x", "any-with-x");
 
     private final Collection<BindingDefinition> bindings;
 
@@ -25,46 +25,47 @@ final class HeadersTable implements BindingTable {
     }
 
     @Override
-    public void match(RoutingInput keys, Matches matches) {
+    public void match(RoutingInput input, Matches matches) {
         for (BindingDefinition binding : bindings) {
-            if (fits(binding.arguments(), keys.headers())) {
+            if (matchesHeaders(binding.arguments(), input.headers())) {
                 matches.add(binding.destination());
             }
         }
     }
 
-    private static boolean fits(Map<String, Object> arguments, Map<String, ? extends @Nullable Object> headers) {
-        String rule = arguments.get(X_MATCH) instanceof String text ? text : "all";
-        boolean isAny = rule.startsWith("any");
-        boolean isWithX = rule.endsWith("-with-x");
-        for (Map.Entry<String, Object> each : arguments.entrySet()) {
-            String name = each.getKey();
-            if (name.startsWith("x-") && (!isWithX || name.equals(X_MATCH))) {
+    private static boolean matchesHeaders(
+            Map<String, Object> arguments, Map<String, ? extends @Nullable Object> headers) {
+        String mode = arguments.get(X_MATCH) instanceof String text ? text : "all";
+        boolean matchesAny = mode.startsWith("any");
+        boolean includesXHeaders = mode.endsWith("-with-x");
+        for (Map.Entry<String, Object> entry : arguments.entrySet()) {
+            String name = entry.getKey();
+            if (name.startsWith("x-") && (!includesXHeaders || name.equals(X_MATCH))) {
                 continue;
             }
-            boolean isFit = headers.containsKey(name)
-                    && (each.getValue() == null || HeaderValues.isEqual(each.getValue(), headers.get(name)));
-            if (isFit == isAny) {
-                return isAny;
+            boolean isMatch = headers.containsKey(name)
+                    && (entry.getValue() == null || HeaderValues.isEqual(entry.getValue(), headers.get(name)));
+            if (isMatch == matchesAny) {
+                return matchesAny;
             }
         }
-        return !isAny;
+        return !matchesAny;
     }
 
     /** The fault in the arguments of a binding to a headers exchange, as a sentence; empty if they are valid. */
-    static Optional<String> fault(Map<String, ? extends @Nullable Object> arguments) {
+    static Optional<String> validate(Map<String, ? extends @Nullable Object> arguments) {
         if (!arguments.containsKey(X_MATCH)) {
             return Optional.empty();
         }
-        Object rule = arguments.get(X_MATCH);
-        if (!(rule instanceof String word)) {
+        Object mode = arguments.get(X_MATCH);
+        if (!(mode instanceof String modeName)) {
             return Optional.of("Invalid x-match field type "
-                    + FieldTableCodec.typeName(rule) + " (value " + rule
+                    + FieldTableCodec.typeName(mode) + " (value " + mode
                     + "); expected longstr");
         }
-        return RULES.contains(word)
+        return MATCH_MODES.contains(modeName)
                 ? Optional.empty()
-                : Optional.of("Invalid x-match field value <<\"" + word
+                : Optional.of("Invalid x-match field value <<\"" + modeName
                         + "\">>; expected all, any, all-with-x, or any-with-x");
     }
 }

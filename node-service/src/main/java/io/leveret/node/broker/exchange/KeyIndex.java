@@ -13,8 +13,8 @@ import java.util.NavigableSet;
  */
 record KeyIndex(ExchangeName source, NavigableSet<BindingDefinition> bindings) {
     /** Adds the destinations of the bindings with exactly this key. */
-    void addEqual(String key, Matches matches) {
-        BindingDefinition next = bindings.ceiling(BindingOrder.before(source, key));
+    void addExactMatches(String key, Matches matches) {
+        BindingDefinition next = bindings.ceiling(BindingOrder.lowerBound(source, key));
         while (next != null && next.bindingKey().equals(key)) {
             matches.add(next.destination());
             next = bindings.higher(next);
@@ -22,7 +22,7 @@ record KeyIndex(ExchangeName source, NavigableSet<BindingDefinition> bindings) {
     }
 
     boolean hasKeyStartingWith(String prefix) {
-        BindingDefinition next = bindings.ceiling(BindingOrder.before(source, prefix));
+        BindingDefinition next = bindings.ceiling(BindingOrder.lowerBound(source, prefix));
         return next != null && next.bindingKey().startsWith(prefix);
     }
 }

@@ -11,14 +11,14 @@ import java.util.Set;
 /** The matches of one message so far: its queues, and the exchanges that must still be searched. Each occurs once. */
 final class Matches {
     private final Set<String> queues = new LinkedHashSet<>();
-    private final ArrayDeque<String> exchanges = new ArrayDeque<>();
-    private final Set<String> seen = new HashSet<>();
-    private int found;
+    private final ArrayDeque<String> pendingExchanges = new ArrayDeque<>();
+    private final Set<String> visitedExchanges = new HashSet<>();
+    private int matchCount;
 
     /** Adds the destination of a binding. One to an internal queue, which release 0.3.0 accepted, has no effect. */
     void add(Destination destination) {
         if (destination.kind() == Kind.EXCHANGE) {
-            found++;
+            matchCount++;
             addExchange(destination.name());
         } else if (!QueueKind.of(destination.name()).isInternal()) {
             addQueue(destination.name());
@@ -26,24 +26,24 @@ final class Matches {
     }
 
     void addQueue(String name) {
-        found++;
+        matchCount++;
         queues.add(name);
     }
 
     /** Adds an exchange, but only once, because bindings may form a cycle. */
     void addExchange(String name) {
-        if (seen.add(name)) {
-            exchanges.add(name);
+        if (visitedExchanges.add(name)) {
+            pendingExchanges.add(name);
         }
     }
 
     /** The number of matches so far, including repeated ones. */
-    int found() {
-        return found;
+    int matchCount() {
+        return matchCount;
     }
 
-    ArrayDeque<String> exchanges() {
-        return exchanges;
+    ArrayDeque<String> pendingExchanges() {
+        return pendingExchanges;
     }
 
     Set<String> queues() {

@@ -19,7 +19,7 @@ public final class MessageRouter {
      *
      * @param queues names, each once, in the order in which they were found
      */
-    public record Result(Set<String> queues, RouteDependency basis) {}
+    public record Result(Set<String> queues, RouteDependency dependency) {}
 
     /**
      * Finds the destinations of a message.
@@ -27,28 +27,28 @@ public final class MessageRouter {
      * @param start the exchange to which the message was published
      * @param exchanges finds other exchanges by name; null if there is none, and then the message is not routed there
      */
-    public static Result route(Exchange start, RoutingInput keys, Function<String, @Nullable Exchange> exchanges) {
+    public static Result route(Exchange start, RoutingInput input, Function<String, @Nullable Exchange> exchanges) {
         Matches matches = new Matches();
         matches.addExchange(start.definition().name().value());
-        RouteDependency basis = RouteDependency.NOTHING;
-        for (String name = matches.exchanges().poll();
+        RouteDependency dependency = RouteDependency.NOTHING;
+        for (String name = matches.pendingExchanges().poll();
                 name != null;
-                name = matches.exchanges().poll()) {
+                name = matches.pendingExchanges().poll()) {
             if (name.isEmpty()) {
-                basis = basis.and(RouteDependency.KEYS);
-                toDefault(keys.routingKeys(), matches);
+                dependency = dependency.combine(RouteDependency.KEYS);
+                matchDefaultExchange(input.routingKeys(), matches);
                 continue;
             }
             Exchange exchange = name.equals(start.definition().name().value()) ? start : exchanges.apply(name);
             if (exchange != null) {
-                basis = basis.and(exchange.basis());
-                exchange.match(keys, matches);
+                dependency = dependency.combine(exchange.dependency());
+                exchange.match(input, matches);
             }
         }
-        return new Result(matches.queues(), basis);
+        return new Result(matches.queues(), dependency);
     }
 
-    private static void toDefault(Collection<String> routingKeys, Matches matches) {
+    private static void matchDefaultExchange(Collection<String> routingKeys, Matches matches) {
         routingKeys.stream().filter(MessageRouter::isAddressable).forEach(matches.queues()::add);
     }
 

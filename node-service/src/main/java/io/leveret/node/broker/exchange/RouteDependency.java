@@ -9,7 +9,7 @@ public enum RouteDependency {
     /** Headers or other properties. */
     PROPERTIES;
 
-    RouteDependency and(RouteDependency other) {
+    RouteDependency combine(RouteDependency other) {
         return compareTo(other) >= 0 ? this : other;
     }
 }

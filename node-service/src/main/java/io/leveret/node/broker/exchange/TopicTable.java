@@ -25,45 +25,45 @@ final class TopicTable implements BindingTable {
     }
 
     @Override
-    public void match(RoutingInput keys, Matches matches) {
-        keys.routingKeys().forEach(key -> match(key, matches));
+    public void match(RoutingInput input, Matches matches) {
+        input.routingKeys().forEach(key -> match(key, matches));
     }
 
     private void match(String routingKey, Matches matches) {
         Set<String> paths = new LinkedHashSet<>();
-        enter(ROOT, paths);
-        for (String word : words(routingKey)) {
+        addPath(ROOT, paths);
+        for (String word : splitWords(routingKey)) {
             Set<String> next = new LinkedHashSet<>();
             for (String path : paths) {
                 if (path.equals("#.") || path.endsWith(".#.")) {
-                    enter(path, next);
+                    addPath(path, next);
                 }
-                enter(extended(path, word), next);
-                enter(extended(path, ONE_WORD), next);
+                addPath(extend(path, word), next);
+                addPath(extend(path, ONE_WORD), next);
             }
             paths = next;
         }
         for (String path : paths) {
-            index.addEqual(path.equals(ROOT) ? path : path.substring(0, path.length() - 1), matches);
+            index.addExactMatches(path.equals(ROOT) ? path : path.substring(0, path.length() - 1), matches);
         }
     }
 
     /** Adds a path, and its extensions by #, because # may stand for zero words. */
-    private void enter(@Nullable String path, Set<String> into) {
+    private void addPath(@Nullable String path, Set<String> paths) {
         String next = path;
-        while (next != null && into.add(next)) {
-            next = extended(next, ANY_WORDS);
+        while (next != null && paths.add(next)) {
+            next = extend(next, ANY_WORDS);
         }
     }
 
     /** The path with one more word; null if no binding key begins so. */
-    private @Nullable String extended(String path, String word) {
+    private @Nullable String extend(String path, String word) {
         String prefix = path.concat(word);
         return index.hasKeyStartingWith(prefix) ? prefix.concat(".") : null;
     }
 
     /** Splits a key at its dots. Words may be empty. An empty key has no word. */
-    static List<String> words(String key) {
+    static List<String> splitWords(String key) {
         if (key.isEmpty()) {
             return List.of();
         }

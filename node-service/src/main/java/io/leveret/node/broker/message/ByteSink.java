@@ -13,7 +13,7 @@ final class ByteSink {
     }
 
     void writeByte(int value) {
-        ensure(1);
+        ensureCapacity(1);
         bytes[size++] = (byte) value;
     }
 
@@ -36,9 +36,9 @@ final class ByteSink {
         writeBytes(value, 0, value.length);
     }
 
-    void writeBytes(byte[] from, int offset, int length) {
-        ensure(length);
-        System.arraycopy(from, offset, bytes, size, length);
+    void writeBytes(byte[] source, int offset, int length) {
+        ensureCapacity(length);
+        System.arraycopy(source, offset, bytes, size, length);
         size += length;
     }
 
@@ -62,20 +62,20 @@ final class ByteSink {
     }
 
     /** Writes a length into the four bytes that were left free for it. */
-    void setInt(int at, int value) {
-        bytes[at] = (byte) (value >> 24);
-        bytes[at + 1] = (byte) (value >> 16);
-        bytes[at + 2] = (byte) (value >> 8);
-        bytes[at + 3] = (byte) value;
+    void setInt(int offset, int value) {
+        bytes[offset] = (byte) (value >> 24);
+        bytes[offset + 1] = (byte) (value >> 16);
+        bytes[offset + 2] = (byte) (value >> 8);
+        bytes[offset + 3] = (byte) value;
     }
 
     byte[] toBytes() {
         return Arrays.copyOf(bytes, size);
     }
 
-    private void ensure(int more) {
-        if (bytes.length - size < more) {
-            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, Math.addExact(size, more)));
+    private void ensureCapacity(int additionalBytes) {
+        if (bytes.length - size < additionalBytes) {
+            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, Math.addExact(size, additionalBytes)));
         }
     }
 }

@@ -19,7 +19,7 @@ public final class CcHeaders {
      * The first byte where such a name can end. The flags, the length of the table and the length of the name come
      * before it.
      */
-    private static final int MINIMUM = 4;
+    private static final int MIN_NAME_END_INDEX = 4;
 
     private CcHeaders() {}
 
@@ -27,12 +27,12 @@ public final class CcHeaders {
      * Whether the encoded properties may contain one of these headers. False is certain, true is not. So the headers of
      * most messages need not be decoded.
      */
-    public static boolean mayBeIn(byte[] header) {
+    public static boolean mayBePresentIn(byte[] header) {
         if (header.length < 2 || (header[0] & HEADERS_FLAG) == 0) {
             return false;
         }
         // A name in a table is its length, followed by its characters: 2 CC, 3 BCC.
-        for (int i = header.length - 1; i >= MINIMUM; i--) {
+        for (int i = header.length - 1; i >= MIN_NAME_END_INDEX; i--) {
             if (header[i] == 'C' && header[i - 1] == 'C' && (header[i - 2] == 2 || header[i - 2] == 'B')) {
                 return true;
             }
@@ -41,11 +41,11 @@ public final class CcHeaders {
     }
 
     /** The fault of these headers, as a sentence; empty if they are valid. */
-    public static Optional<String> fault(Map<String, ? extends @Nullable Object> headers) {
-        return fault(headers, CC).or(() -> fault(headers, BCC));
+    public static Optional<String> validate(Map<String, ? extends @Nullable Object> headers) {
+        return validate(headers, CC).or(() -> validate(headers, BCC));
     }
 
-    private static Optional<String> fault(Map<String, ? extends @Nullable Object> headers, String name) {
+    private static Optional<String> validate(Map<String, ? extends @Nullable Object> headers, String name) {
         Object value = headers.get(name);
         return !headers.containsKey(name) || value instanceof List
                 ? Optional.empty()
@@ -58,30 +58,30 @@ public final class CcHeaders {
         if (!headers.containsKey(CC) && !headers.containsKey(BCC)) {
             return List.of(routingKey);
         }
-        List<String> keys = shownKeys(routingKey, headers);
-        addTexts(headers.get(BCC), keys);
+        List<String> keys = visibleKeys(routingKey, headers);
+        addStrings(headers.get(BCC), keys);
         return keys;
     }
 
     /** The routing key, followed by those in CC. */
-    public static List<String> shownKeys(String routingKey, Map<String, ? extends @Nullable Object> headers) {
+    public static List<String> visibleKeys(String routingKey, Map<String, ? extends @Nullable Object> headers) {
         List<String> keys = new ArrayList<>(List.of(routingKey));
-        addTexts(headers.get(CC), keys);
+        addStrings(headers.get(CC), keys);
         return keys;
     }
 
-    private static void addTexts(@Nullable Object value, List<String> into) {
+    private static void addStrings(@Nullable Object value, List<String> keys) {
         if (value instanceof List<?> list) {
             list.stream()
                     .filter(String.class::isInstance)
                     .map(String.class::cast)
-                    .forEach(into::add);
+                    .forEach(keys::add);
         }
     }
 
     /** The properties as they may leave the broker: without BCC, which queues keep for dead-lettering. */
-    public static byte[] shown(byte[] header) {
-        if (!mayBeIn(header)) {
+    public static byte[] withoutBcc(byte[] header) {
+        if (!mayBePresentIn(header)) {
             return header;
         }
         MessageProperties properties = MessageProperties.of(header);
@@ -90,9 +90,9 @@ public final class CcHeaders {
                 : header;
     }
 
-    /** The message with its {@link #shown(byte[]) shown} properties. */
-    public static Message shown(Message message) {
-        byte[] header = shown(message.header());
+    /** The message with its {@link #withoutBcc(byte[]) shown} properties. */
+    public static Message withoutBcc(Message message) {
+        byte[] header = withoutBcc(message.header());
         return header == message.header()
                 ? message
                 : new Message(message.exchange(), message.routingKey(), header, message.body(), message.isPersistent());

@@ -4,30 +4,30 @@ import org.jspecify.annotations.Nullable;
 
 /** Bytes that are none of our records: damaged, or written by another release. */
 public final class CodecException extends IllegalArgumentException {
-    private final @Nullable String unknown;
+    private final @Nullable String unsupportedValue;
 
     public CodecException(String reason) {
         super(reason);
-        unknown = null;
+        unsupportedValue = null;
     }
 
     public CodecException(String reason, Throwable cause) {
         super(reason, cause);
-        unknown = cause instanceof CodecException inner ? inner.unknown : null;
+        unsupportedValue = cause instanceof CodecException inner ? inner.unsupportedValue : null;
     }
 
-    private CodecException(String what, int value) {
-        super(what + " " + value);
-        unknown = getMessage();
+    private CodecException(String fieldName, int value) {
+        super(fieldName + " " + value);
+        unsupportedValue = getMessage();
     }
 
     /** A version, type, tag or flag has a value that only another release can have written. */
-    public static CodecException unknown(String what, int value) {
-        return new CodecException(what, value);
+    public static CodecException unknown(String fieldName, int value) {
+        return new CodecException(fieldName, value);
     }
 
     /** What this release does not know; null for any other fault. If a checksum has fitted, the former is no damage. */
     public @Nullable String unknown() {
-        return unknown;
+        return unsupportedValue;
     }
 }

@@ -13,11 +13,11 @@ public final class DelayHeader {
 
     /** How long the message must wait, in milliseconds; 0 if it need not, or if the header is no number. */
     public static long millis(Map<String, ? extends @Nullable Object> headers) {
-        return Math.max(0, value(headers));
+        return Math.max(0, parseDelay(headers));
     }
 
     /** As in the plugin: any integer, a fraction without its decimals, or digits in a string or a byte array. */
-    private static long value(Map<String, ? extends @Nullable Object> headers) {
+    private static long parseDelay(Map<String, ? extends @Nullable Object> headers) {
         Object delay = headers.get(HEADER);
         if (delay instanceof Number number) {
             return number.longValue();
@@ -38,15 +38,15 @@ public final class DelayHeader {
      *
      * @param exchange the exchange that delayed it
      */
-    public static Message over(Message message, String exchange) {
+    public static Message afterDelay(Message message, String exchange) {
         MessageProperties properties = MessageProperties.of(message);
-        long negative = -millis(properties.headers());
-        Object header = negative >= Integer.MIN_VALUE ? (Object) (int) negative : negative;
+        long negatedDelay = -millis(properties.headers());
+        Object headerValue = negatedDelay >= Integer.MIN_VALUE ? (Object) (int) negatedDelay : negatedDelay;
         return new Message(
                 exchange,
                 message.routingKey(),
                 properties.toBuilder()
-                        .changeHeaders(Set.of(), Map.of(HEADER, header))
+                        .changeHeaders(Set.of(), Map.of(HEADER, headerValue))
                         .toBytes(),
                 message.body(),
                 message.isPersistent());

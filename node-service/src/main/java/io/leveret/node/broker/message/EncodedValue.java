@@ -10,7 +10,7 @@ import java.util.Set;
  */
 public final class EncodedValue {
     /** The type of a table and its length. */
-    private static final int TABLE_HEAD = 5;
+    private static final int TABLE_HEADER_BYTES = 5;
 
     private final byte[] bytes;
     private final int offset;
@@ -38,9 +38,10 @@ public final class EncodedValue {
         }
         ByteSink sink = new ByteSink();
         sink.writeByte('F');
-        sink.writeLongString(FieldTableCodec.splice(bytes, offset + TABLE_HEAD, length - TABLE_HEAD, Set.of(), fields));
-        byte[] changed = sink.toBytes();
-        return new EncodedValue(changed, 0, changed.length);
+        sink.writeLongString(FieldTableCodec.splice(
+                bytes, offset + TABLE_HEADER_BYTES, length - TABLE_HEADER_BYTES, Set.of(), fields));
+        byte[] encoded = sink.toBytes();
+        return new EncodedValue(encoded, 0, encoded.length);
     }
 
     void writeTo(ByteSink out) {

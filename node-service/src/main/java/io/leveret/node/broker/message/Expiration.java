@@ -5,18 +5,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the expiration property: a whole number of milliseconds, ten years at most. */
 public final class Expiration {
-    private static final BigInteger MAX = BigInteger.valueOf(315_360_000_000L);
+    private static final BigInteger MAX_MILLIS = BigInteger.valueOf(315_360_000_000L);
 
     private Expiration() {}
 
     /** The fault of a message's expiration, in RabbitMQ's words; null when it is valid or absent. */
-    public static @Nullable String fault(MessageProperties properties) {
+    public static @Nullable String validate(MessageProperties properties) {
         String text = properties.expiration();
-        String fault = text == null ? null : faultOf(text);
-        return fault == null ? null : "invalid expiration '" + text + "': " + fault;
+        String error = text == null ? null : validateValue(text);
+        return error == null ? null : "invalid expiration '" + text + "': " + error;
     }
 
-    static @Nullable String faultOf(String text) {
+    static @Nullable String validateValue(String text) {
         boolean isSigned = !text.isEmpty() && (text.charAt(0) == '-' || text.charAt(0) == '+');
         int start = isSigned ? 1 : 0;
         int end = start;
@@ -32,6 +32,6 @@ public final class Expiration {
         if (value.signum() < 0) {
             return "{value_negative," + value + "}";
         }
-        return value.compareTo(MAX) > 0 ? "{value_too_large," + value + "}" : null;
+        return value.compareTo(MAX_MILLIS) > 0 ? "{value_too_large," + value + "}" : null;
     }
 }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FieldTableCodec {
     /** Tables inside tables: deep enough for any client, shallow enough for any stack. */
-    public static final int DEPTH_MAX = 64;
+    public static final int MAX_DEPTH = 64;
 
     private FieldTableCodec() {}
 
@@ -63,7 +63,7 @@ public final class FieldTableCodec {
      *
      * @throws FieldTableException when {@link #decode} would throw it
      */
-    static void check(byte[] bytes, int offset, int length) {
+    static void validate(byte[] bytes, int offset, int length) {
         skipEntries(ByteBuffer.wrap(bytes, offset, length), 0);
     }
 
@@ -76,39 +76,39 @@ public final class FieldTableCodec {
     }
 
     private static void skipValue(ByteBuffer in, int depth) {
-        need(in, 1);
-        byte letter = in.get();
-        switch (letter) {
+        requireBytes(in, 1);
+        byte typeTag = in.get();
+        switch (typeTag) {
             case 't', 'b', 'B' -> skip(in, 1);
             case 's', 'u' -> skip(in, 2);
             case 'I', 'i', 'f' -> skip(in, 4);
             case 'D' -> skip(in, 5);
             case 'l', 'L', 'd', 'T' -> skip(in, 8);
             case 'S', 'x' -> skip(in, readLength(in));
-            case 'A', 'F' -> skipInside(in, letter, deeper(depth));
+            case 'A', 'F' -> skipContainer(in, typeTag, nestedDepth(depth));
             case 'V' -> {}
-            default -> throw unknownType(letter);
+            default -> throw unknownType(typeTag);
         }
     }
 
     /** An array or a table, whose entries must end where it ends. */
-    private static void skipInside(ByteBuffer in, byte letter, int depth) {
+    private static void skipContainer(ByteBuffer in, byte typeTag, int depth) {
         int length = readLength(in);
-        need(in, length);
-        int outer = in.limit();
+        requireBytes(in, length);
+        int outerLimit = in.limit();
         in.limit(in.position() + length);
-        if (letter == 'F') {
+        if (typeTag == 'F') {
             skipEntries(in, depth);
         } else {
             while (in.hasRemaining()) {
                 skipValue(in, depth);
             }
         }
-        in.limit(outer);
+        in.limit(outerLimit);
     }
 
     private static void skip(ByteBuffer in, int bytes) {
-        need(in, bytes).position(in.position() + bytes);
+        requireBytes(in, bytes).position(in.position() + bytes);
     }
 
     /**
@@ -128,15 +128,15 @@ public final class FieldTableCodec {
      *
      * @throws FieldTableException for anything that is not a table, and as {@link #encode} does
      */
-    static byte[] splice(byte[] bytes, int offset, int length, Set<String> without, Map<String, ?> with) {
+    static byte[] splice(byte[] bytes, int offset, int length, Set<String> removedNames, Map<String, ?> addedFields) {
         ByteSink sink = new ByteSink();
-        writeEntries(sink, with, 0);
+        writeEntries(sink, addedFields, 0);
         ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);
         while (in.hasRemaining()) {
             int start = in.position();
             String name = readName(slice(in, in.get() & 0xff));
             skipValue(in, 0);
-            if (!without.contains(name) && !with.containsKey(name)) {
+            if (!removedNames.contains(name) && !addedFields.containsKey(name)) {
                 sink.writeBytes(bytes, start, in.position() - start);
             }
         }
@@ -148,26 +148,26 @@ public final class FieldTableCodec {
      *
      * @throws FieldTableException for anything that is not a table
      */
-    static List<EncodedValue> elements(byte[] bytes, int offset, int length, String field) {
+    static List<EncodedValue> arrayElements(byte[] bytes, int offset, int length, String field) {
         ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);
         while (in.hasRemaining()) {
             String name = readName(slice(in, in.get() & 0xff));
             int start = in.position();
             skipValue(in, 0);
             if (name.equals(field)) {
-                return bytes[start] == 'A' ? elements(bytes, start + 5, in.position()) : List.of();
+                return bytes[start] == 'A' ? arrayElements(bytes, start + 5, in.position()) : List.of();
             }
         }
         return List.of();
     }
 
-    private static List<EncodedValue> elements(byte[] bytes, int start, int end) {
+    private static List<EncodedValue> arrayElements(byte[] bytes, int start, int end) {
         List<EncodedValue> elements = new ArrayList<>();
         ByteBuffer in = ByteBuffer.wrap(bytes, start, end - start);
         while (in.hasRemaining()) {
-            int at = in.position();
+            int position = in.position();
             skipValue(in, 1);
-            elements.add(new EncodedValue(bytes, at, in.position() - at));
+            elements.add(new EncodedValue(bytes, position, in.position() - position));
         }
         return elements;
     }
@@ -229,50 +229,50 @@ public final class FieldTableCodec {
     }
 
     private static @Nullable Object readValue(ByteBuffer in, int depth) {
-        need(in, 1);
-        byte letter = in.get();
-        switch (letter) {
+        requireBytes(in, 1);
+        byte typeTag = in.get();
+        switch (typeTag) {
             case 't':
-                return need(in, 1).get() != 0;
+                return requireBytes(in, 1).get() != 0;
             case 'b':
-                return need(in, 1).get();
+                return requireBytes(in, 1).get();
             case 'B':
-                return (short) (need(in, 1).get() & 0xff);
+                return (short) (requireBytes(in, 1).get() & 0xff);
             case 's':
-                return need(in, 2).getShort();
+                return requireBytes(in, 2).getShort();
             case 'u':
-                return need(in, 2).getShort() & 0xffff;
+                return requireBytes(in, 2).getShort() & 0xffff;
             case 'I':
-                return need(in, 4).getInt();
+                return requireBytes(in, 4).getInt();
             case 'i':
-                return need(in, 4).getInt() & 0xffff_ffffL;
+                return requireBytes(in, 4).getInt() & 0xffff_ffffL;
             case 'l', 'L':
-                return need(in, 8).getLong();
+                return requireBytes(in, 8).getLong();
             case 'f':
-                return need(in, 4).getFloat();
+                return requireBytes(in, 4).getFloat();
             case 'd':
-                return need(in, 8).getDouble();
+                return requireBytes(in, 8).getDouble();
             case 'D':
-                return readDecimal(need(in, 5));
+                return readDecimal(requireBytes(in, 5));
             case 'T':
-                return readTime(need(in, 8).getLong());
+                return readTime(requireBytes(in, 8).getLong());
             case 'S':
                 return readText(slice(in, readLength(in)));
             case 'x':
                 return readBytes(slice(in, readLength(in)));
             case 'A':
-                return readList(slice(in, readLength(in)), deeper(depth));
+                return readList(slice(in, readLength(in)), nestedDepth(depth));
             case 'F':
-                return readTable(slice(in, readLength(in)), deeper(depth));
+                return readTable(slice(in, readLength(in)), nestedDepth(depth));
             case 'V':
                 return null;
             default:
-                throw unknownType(letter);
+                throw unknownType(typeTag);
         }
     }
 
-    private static FieldTableException unknownType(byte letter) {
-        return new FieldTableException("unknown field type " + (letter & 0xff));
+    private static FieldTableException unknownType(byte typeTag) {
+        return new FieldTableException("unknown field type " + (typeTag & 0xff));
     }
 
     private static List<@Nullable Object> readList(ByteBuffer in, int depth) {
@@ -308,15 +308,15 @@ public final class FieldTableCodec {
         return bytes;
     }
 
-    private static int deeper(int depth) {
-        if (depth >= DEPTH_MAX) {
-            throw new FieldTableException("tables are nested more than " + DEPTH_MAX + " deep");
+    private static int nestedDepth(int depth) {
+        if (depth >= MAX_DEPTH) {
+            throw new FieldTableException("tables are nested more than " + MAX_DEPTH + " deep");
         }
         return depth + 1;
     }
 
     private static int readLength(ByteBuffer in) {
-        int length = need(in, 4).getInt();
+        int length = requireBytes(in, 4).getInt();
         if (length < 0) {
             throw new FieldTableException("a field is longer than its table");
         }
@@ -324,13 +324,13 @@ public final class FieldTableCodec {
     }
 
     private static ByteBuffer slice(ByteBuffer in, int length) {
-        need(in, length);
+        requireBytes(in, length);
         ByteBuffer slice = in.slice(in.position(), length);
         in.position(in.position() + length);
         return slice;
     }
 
-    private static ByteBuffer need(ByteBuffer in, int bytes) {
+    private static ByteBuffer requireBytes(ByteBuffer in, int bytes) {
         if (in.remaining() < bytes) {
             throw new FieldTableException("a field is longer than its table");
         }
@@ -365,15 +365,15 @@ public final class FieldTableCodec {
             out.writeLong(time.getTime() / 1000);
         } else if (value instanceof Map<?, ?> table) {
             out.writeByte('F');
-            int at = reserveLength(out);
-            writeEntries(out, table, deeper(depth));
-            out.setInt(at, out.size() - at - 4);
+            int position = reserveLength(out);
+            writeEntries(out, table, nestedDepth(depth));
+            out.setInt(position, out.size() - position - 4);
         } else if (value instanceof List<?> list) {
             out.writeByte('A');
-            int at = reserveLength(out);
-            int inside = deeper(depth);
-            list.forEach(each -> writeValue(out, each, inside));
-            out.setInt(at, out.size() - at - 4);
+            int position = reserveLength(out);
+            int elementDepth = nestedDepth(depth);
+            list.forEach(element -> writeValue(out, element, elementDepth));
+            out.setInt(position, out.size() - position - 4);
         } else {
             throw new FieldTableException(
                     "a field table holds no " + value.getClass().getSimpleName());
@@ -381,9 +381,9 @@ public final class FieldTableCodec {
     }
 
     private static int reserveLength(ByteSink out) {
-        int at = out.size();
+        int position = out.size();
         out.writeInt(0);
-        return at;
+        return position;
     }
 
     private static void writeNumber(ByteSink out, Number value) {

@@ -16,7 +16,7 @@ public final class IdRangeSet {
     /** The length of a run in the array: epoch and index of its first id, epoch and index of its last. */
     static final int STRIDE = 4;
 
-    private long[] runs;
+    private long[] ranges;
     /**
      * The position of the first run. In a queue, runs are mostly removed at the low end. Then only this position
      * changes.
@@ -31,12 +31,12 @@ public final class IdRangeSet {
 
     /** Creates an empty set with room for this number of runs. */
     IdRangeSet(int capacity) {
-        runs = new long[Math.max(1, capacity) * STRIDE];
+        ranges = new long[Math.max(1, capacity) * STRIDE];
     }
 
     /** Uses an array of sorted runs, which must neither overlap nor touch. The array is not copied. */
-    IdRangeSet(long[] runs, int count) {
-        this.runs = runs;
+    IdRangeSet(long[] ranges, int count) {
+        this.ranges = ranges;
         this.count = count;
     }
 
@@ -65,28 +65,28 @@ public final class IdRangeSet {
     }
 
     public IdRangeSet copy() {
-        IdRangeSet other = new IdRangeSet(count);
-        System.arraycopy(runs, head, other.runs, 0, count * STRIDE);
-        other.count = count;
-        return other;
+        IdRangeSet copy = new IdRangeSet(count);
+        System.arraycopy(ranges, head, copy.ranges, 0, count * STRIDE);
+        copy.count = count;
+        return copy;
     }
 
     public boolean isEmpty() {
         return count == 0;
     }
 
-    public int runCount() {
+    public int rangeCount() {
         return count;
     }
 
     /** The number of ids. It is {@link Long#MAX_VALUE} if a run spans several epochs. */
     public long size() {
         long sum = 0;
-        for (int at = head; at < at(count); at += STRIDE) {
-            if (runs[at] != runs[at + 2]) {
+        for (int offset = head; offset < offsetOf(count); offset += STRIDE) {
+            if (ranges[offset] != ranges[offset + 2]) {
                 return Long.MAX_VALUE;
             }
-            sum += runs[at + 3] - runs[at + 1] + 1;
+            sum += ranges[offset + 3] - ranges[offset + 1] + 1;
         }
         return sum;
     }
@@ -96,38 +96,38 @@ public final class IdRangeSet {
     }
 
     public boolean contains(long epoch, long index) {
-        int run = firstEndingAtOrAfter(epoch, index);
-        return run < count && compare(runs[at(run)], runs[at(run) + 1], epoch, index) <= 0;
+        int range = firstEndingAtOrAfter(epoch, index);
+        return range < count && compare(ranges[offsetOf(range)], ranges[offsetOf(range) + 1], epoch, index) <= 0;
     }
 
     /** Whether the set contains all ids first..last of the epoch. */
     public boolean containsRange(long epoch, long first, long last) {
-        int run = firstEndingAtOrAfter(epoch, last);
-        return run < count && compare(runs[at(run)], runs[at(run) + 1], epoch, first) <= 0;
+        int range = firstEndingAtOrAfter(epoch, last);
+        return range < count && compare(ranges[offsetOf(range)], ranges[offsetOf(range) + 1], epoch, first) <= 0;
     }
 
     /**
      * The epoch of a run that lies in one epoch. Sets that the broker makes have only such runs. Replication also makes
-     * sets whose runs cross epochs, and reads them with {@link #forEachRun}.
+     * sets whose runs cross epochs, and reads them with {@link #forEachRange}.
      *
      * @throws IllegalStateException when the run crosses epochs
      */
-    public long epoch(int run) {
-        int at = at(run);
-        if (runs[at] != runs[at + 2]) {
+    public long epoch(int range) {
+        int offset = offsetOf(range);
+        if (ranges[offset] != ranges[offset + 2]) {
             throw new IllegalStateException("a run crosses epochs");
         }
-        return runs[at];
+        return ranges[offset];
     }
 
     /** The index of the first id of a run. */
-    public long firstIndex(int run) {
-        return runs[at(run) + 1];
+    public long firstIndex(int range) {
+        return ranges[offsetOf(range) + 1];
     }
 
     /** The index of the last id of a run. */
-    public long lastIndex(int run) {
-        return runs[at(run) + 3];
+    public long lastIndex(int range) {
+        return ranges[offsetOf(range) + 3];
     }
 
     public void add(MessageId id) {
@@ -135,9 +135,9 @@ public final class IdRangeSet {
     }
 
     public void add(long epoch, long index) {
-        int last = at(count - 1);
-        if (count > 0 && runs[last + 2] == epoch && runs[last + 3] + 1 == index) {
-            runs[last + 3] = index;
+        int last = offsetOf(count - 1);
+        if (count > 0 && ranges[last + 2] == epoch && ranges[last + 3] + 1 == index) {
+            ranges[last + 3] = index;
             return;
         }
         addRange(epoch, index, epoch, index);
@@ -149,60 +149,76 @@ public final class IdRangeSet {
 
     public void addAll(IdRangeSet other) {
         if (other.count <= 8) {
-            for (int at = other.head; at < other.at(other.count); at += STRIDE) {
-                addRange(other.runs[at], other.runs[at + 1], other.runs[at + 2], other.runs[at + 3]);
+            for (int offset = other.head; offset < other.offsetOf(other.count); offset += STRIDE) {
+                addRange(
+                        other.ranges[offset],
+                        other.ranges[offset + 1],
+                        other.ranges[offset + 2],
+                        other.ranges[offset + 3]);
             }
             return;
         }
         IdRangeSet merged = new IdRangeSet(count + other.count);
-        int mine = 0;
-        int its = 0;
-        while (mine < count || its < other.count) {
-            boolean isMine = its >= other.count || (mine < count && compareFrom(mine, other, its) <= 0);
-            merged.append(isMine ? runs : other.runs, isMine ? at(mine++) : other.at(its++));
+        int thisRange = 0;
+        int otherRange = 0;
+        while (thisRange < count || otherRange < other.count) {
+            boolean isThisNext = otherRange >= other.count
+                    || (thisRange < count && compareStarts(thisRange, other, otherRange) <= 0);
+            merged.append(
+                    isThisNext ? ranges : other.ranges,
+                    isThisNext ? offsetOf(thisRange++) : other.offsetOf(otherRange++));
         }
-        runs = merged.runs;
+        ranges = merged.ranges;
         head = 0;
         count = merged.count;
     }
 
     public void removeAll(IdRangeSet other) {
         if (other.count <= 8) {
-            for (int at = other.head; at < other.at(other.count); at += STRIDE) {
-                removeRange(other.runs[at], other.runs[at + 1], other.runs[at + 2], other.runs[at + 3]);
+            for (int offset = other.head; offset < other.offsetOf(other.count); offset += STRIDE) {
+                removeRange(
+                        other.ranges[offset],
+                        other.ranges[offset + 1],
+                        other.ranges[offset + 2],
+                        other.ranges[offset + 3]);
             }
             return;
         }
-        IdRangeSet rest = intersection(other.complement());
-        runs = rest.runs;
+        IdRangeSet remainder = intersection(other.complement());
+        ranges = remainder.ranges;
         head = 0;
-        count = rest.count;
+        count = remainder.count;
     }
 
     /** The ids that are in both sets, as a new set. */
     public IdRangeSet intersection(IdRangeSet other) {
-        IdRangeSet both = new IdRangeSet(Math.min(count, other.count) + 1);
-        int mine = 0;
-        int its = 0;
-        while (mine < count && its < other.count) {
-            int a = at(mine);
-            int b = other.at(its);
-            int from = compareFrom(mine, other, its) >= 0 ? 0 : 1;
-            long fromEpoch = from == 0 ? runs[a] : other.runs[b];
-            long fromIndex = from == 0 ? runs[a + 1] : other.runs[b + 1];
-            boolean isMineFirstToEnd = compare(runs[a + 2], runs[a + 3], other.runs[b + 2], other.runs[b + 3]) <= 0;
-            long toEpoch = isMineFirstToEnd ? runs[a + 2] : other.runs[b + 2];
-            long toIndex = isMineFirstToEnd ? runs[a + 3] : other.runs[b + 3];
+        IdRangeSet result = new IdRangeSet(Math.min(count, other.count) + 1);
+        int thisRange = 0;
+        int otherRange = 0;
+        while (thisRange < count && otherRange < other.count) {
+            int thisOffset = offsetOf(thisRange);
+            int otherOffset = other.offsetOf(otherRange);
+            int laterStart = compareStarts(thisRange, other, otherRange) >= 0 ? 0 : 1;
+            long fromEpoch = laterStart == 0 ? ranges[thisOffset] : other.ranges[otherOffset];
+            long fromIndex = laterStart == 0 ? ranges[thisOffset + 1] : other.ranges[otherOffset + 1];
+            boolean thisEndsFirst = compare(
+                            ranges[thisOffset + 2],
+                            ranges[thisOffset + 3],
+                            other.ranges[otherOffset + 2],
+                            other.ranges[otherOffset + 3])
+                    <= 0;
+            long toEpoch = thisEndsFirst ? ranges[thisOffset + 2] : other.ranges[otherOffset + 2];
+            long toIndex = thisEndsFirst ? ranges[thisOffset + 3] : other.ranges[otherOffset + 3];
             if (compare(fromEpoch, fromIndex, toEpoch, toIndex) <= 0) {
-                both.append(fromEpoch, fromIndex, toEpoch, toIndex);
+                result.append(fromEpoch, fromIndex, toEpoch, toIndex);
             }
-            if (isMineFirstToEnd) {
-                mine++;
+            if (thisEndsFirst) {
+                thisRange++;
             } else {
-                its++;
+                otherRange++;
             }
         }
-        return both;
+        return result;
     }
 
     /** The part of the set in from..to, as a new set. */
@@ -212,18 +228,18 @@ public final class IdRangeSet {
 
     /** The ids of this set that are not in the other, as a new set. */
     public IdRangeSet minus(IdRangeSet other) {
-        IdRangeSet rest = copy();
-        rest.removeAll(other);
-        return rest;
+        IdRangeSet remainder = copy();
+        remainder.removeAll(other);
+        return remainder;
     }
 
     /** The runs first..first+length-1 as a new set. It is used to split a set that is too large for one message. */
-    public IdRangeSet part(int first, int length) {
-        int taken = Math.max(0, Math.min(length, count - first));
-        IdRangeSet part = new IdRangeSet(taken);
-        System.arraycopy(runs, at(first), part.runs, 0, taken * STRIDE);
-        part.count = taken;
-        return part;
+    public IdRangeSet slice(int first, int length) {
+        int sliceLength = Math.max(0, Math.min(length, count - first));
+        IdRangeSet slice = new IdRangeSet(sliceLength);
+        System.arraycopy(ranges, offsetOf(first), slice.ranges, 0, sliceLength * STRIDE);
+        slice.count = sliceLength;
+        return slice;
     }
 
     /** The lowest id above this one, or null. */
@@ -231,36 +247,36 @@ public final class IdRangeSet {
         boolean isLast = id.index() == Long.MAX_VALUE;
         long epoch = isLast ? id.epoch() + 1 : id.epoch();
         long index = isLast ? 0 : id.index() + 1;
-        int run = firstEndingAtOrAfter(epoch, index);
-        if (run == count) {
+        int range = firstEndingAtOrAfter(epoch, index);
+        if (range == count) {
             return null;
         }
-        int at = at(run);
-        return compare(runs[at], runs[at + 1], epoch, index) >= 0
-                ? new MessageId(runs[at], runs[at + 1])
+        int offset = offsetOf(range);
+        return compare(ranges[offset], ranges[offset + 1], epoch, index) >= 0
+                ? new MessageId(ranges[offset], ranges[offset + 1])
                 : new MessageId(epoch, index);
     }
 
     public MessageId first() {
-        return new MessageId(runs[head], runs[head + 1]);
+        return new MessageId(ranges[head], ranges[head + 1]);
     }
 
     public MessageId last() {
-        int at = at(count - 1);
-        return new MessageId(runs[at + 2], runs[at + 3]);
+        int offset = offsetOf(count - 1);
+        return new MessageId(ranges[offset + 2], ranges[offset + 3]);
     }
 
     /** Visits all runs in order. */
-    public void forEachRun(RangeVisitor visitor) {
-        for (int at = head; at < at(count); at += STRIDE) {
-            visitor.run(runs[at], runs[at + 1], runs[at + 2], runs[at + 3]);
+    public void forEachRange(RangeVisitor visitor) {
+        for (int offset = head; offset < offsetOf(count); offset += STRIDE) {
+            visitor.visit(ranges[offset], ranges[offset + 1], ranges[offset + 2], ranges[offset + 3]);
         }
     }
 
     /** Visits one run. Both ends belong to it. */
     @FunctionalInterface
     public interface RangeVisitor {
-        void run(long fromEpoch, long fromIndex, long toEpoch, long toIndex);
+        void visit(long fromEpoch, long fromIndex, long toEpoch, long toIndex);
     }
 
     public void addRange(MessageId from, MessageId to) {
@@ -280,15 +296,15 @@ public final class IdRangeSet {
         long lowIndex = fromIndex;
         long highEpoch = toEpoch;
         long highIndex = toIndex;
-        while (high < count && isTouching(toEpoch, toIndex, runs[at(high)], runs[at(high) + 1])) {
-            int at = at(high);
-            if (compare(runs[at], runs[at + 1], lowEpoch, lowIndex) < 0) {
-                lowEpoch = runs[at];
-                lowIndex = runs[at + 1];
+        while (high < count && isTouching(toEpoch, toIndex, ranges[offsetOf(high)], ranges[offsetOf(high) + 1])) {
+            int offset = offsetOf(high);
+            if (compare(ranges[offset], ranges[offset + 1], lowEpoch, lowIndex) < 0) {
+                lowEpoch = ranges[offset];
+                lowIndex = ranges[offset + 1];
             }
-            if (compare(runs[at + 2], runs[at + 3], highEpoch, highIndex) > 0) {
-                highEpoch = runs[at + 2];
-                highIndex = runs[at + 3];
+            if (compare(ranges[offset + 2], ranges[offset + 3], highEpoch, highIndex) > 0) {
+                highEpoch = ranges[offset + 2];
+                highIndex = ranges[offset + 3];
             }
             high++;
         }
@@ -306,18 +322,18 @@ public final class IdRangeSet {
         }
         int low = firstEndingAtOrAfter(fromEpoch, fromIndex);
         int high = low;
-        while (high < count && compare(runs[at(high)], runs[at(high) + 1], toEpoch, toIndex) <= 0) {
+        while (high < count && compare(ranges[offsetOf(high)], ranges[offsetOf(high) + 1], toEpoch, toIndex) <= 0) {
             high++;
         }
         if (low == high) {
             return;
         }
-        int a = at(low);
-        int b = at(high - 1);
-        long headEpoch = runs[a];
-        long headIndex = runs[a + 1];
-        long tailEpoch = runs[b + 2];
-        long tailIndex = runs[b + 3];
+        int firstOffset = offsetOf(low);
+        int lastOffset = offsetOf(high - 1);
+        long headEpoch = ranges[firstOffset];
+        long headIndex = ranges[firstOffset + 1];
+        long tailEpoch = ranges[lastOffset + 2];
+        long tailIndex = ranges[lastOffset + 3];
         boolean hasHead = compare(headEpoch, headIndex, fromEpoch, fromIndex) < 0;
         boolean hasTail = compare(tailEpoch, tailIndex, toEpoch, toIndex) > 0;
         replace(low, high, (hasHead ? 1 : 0) + (hasTail ? 1 : 0));
@@ -342,38 +358,41 @@ public final class IdRangeSet {
     }
 
     private IdRangeSet complement() {
-        IdRangeSet all = new IdRangeSet(count + 1);
+        IdRangeSet gaps = new IdRangeSet(count + 1);
         long epoch = 0;
         long index = 0;
-        boolean isOpen = true;
-        for (int at = head; at < at(count); at += STRIDE) {
-            if (compare(epoch, index, runs[at], runs[at + 1]) < 0) {
-                boolean isFirst = runs[at + 1] == 0;
-                all.append(
-                        epoch, index, isFirst ? runs[at] - 1 : runs[at], isFirst ? Long.MAX_VALUE : runs[at + 1] - 1);
+        boolean hasTrailingGap = true;
+        for (int offset = head; offset < offsetOf(count); offset += STRIDE) {
+            if (compare(epoch, index, ranges[offset], ranges[offset + 1]) < 0) {
+                boolean isFirst = ranges[offset + 1] == 0;
+                gaps.append(
+                        epoch,
+                        index,
+                        isFirst ? ranges[offset] - 1 : ranges[offset],
+                        isFirst ? Long.MAX_VALUE : ranges[offset + 1] - 1);
             }
-            isOpen = runs[at + 2] < Long.MAX_VALUE || runs[at + 3] < Long.MAX_VALUE;
-            boolean isLast = runs[at + 3] == Long.MAX_VALUE;
-            epoch = isLast ? runs[at + 2] + 1 : runs[at + 2];
-            index = isLast ? 0 : runs[at + 3] + 1;
+            hasTrailingGap = ranges[offset + 2] < Long.MAX_VALUE || ranges[offset + 3] < Long.MAX_VALUE;
+            boolean isLast = ranges[offset + 3] == Long.MAX_VALUE;
+            epoch = isLast ? ranges[offset + 2] + 1 : ranges[offset + 2];
+            index = isLast ? 0 : ranges[offset + 3] + 1;
         }
-        if (isOpen) {
-            all.append(epoch, index, Long.MAX_VALUE, Long.MAX_VALUE);
+        if (hasTrailingGap) {
+            gaps.append(epoch, index, Long.MAX_VALUE, Long.MAX_VALUE);
         }
-        return all;
+        return gaps;
     }
 
     /** Adds a run that starts at or after the start of the last one. */
-    private void append(long[] from, int at) {
-        append(from[at], from[at + 1], from[at + 2], from[at + 3]);
+    private void append(long[] source, int offset) {
+        append(source[offset], source[offset + 1], source[offset + 2], source[offset + 3]);
     }
 
     void append(long fromEpoch, long fromIndex, long toEpoch, long toIndex) {
-        int last = at(count - 1);
-        if (count > 0 && isTouching(runs[last + 2], runs[last + 3], fromEpoch, fromIndex)) {
-            if (compare(toEpoch, toIndex, runs[last + 2], runs[last + 3]) > 0) {
-                runs[last + 2] = toEpoch;
-                runs[last + 3] = toIndex;
+        int last = offsetOf(count - 1);
+        if (count > 0 && isTouching(ranges[last + 2], ranges[last + 3], fromEpoch, fromIndex)) {
+            if (compare(toEpoch, toIndex, ranges[last + 2], ranges[last + 3]) > 0) {
+                ranges[last + 2] = toEpoch;
+                ranges[last + 3] = toIndex;
             }
             return;
         }
@@ -391,47 +410,47 @@ public final class IdRangeSet {
                 : toIndex == Long.MAX_VALUE && fromEpoch == toEpoch + 1 && fromIndex == 0;
     }
 
-    private int at(int run) {
-        return head + run * STRIDE;
+    private int offsetOf(int range) {
+        return head + range * STRIDE;
     }
 
     /** Replaces the runs low..high-1 by room for others. The shorter side of the array is moved. */
-    private void replace(int low, int high, int by) {
-        int gone = high - low - by;
-        if (gone > 0 && low < count - high) {
-            System.arraycopy(runs, head, runs, head + gone * STRIDE, low * STRIDE);
-            head += gone * STRIDE;
-            count -= gone;
+    private void replace(int low, int high, int slots) {
+        int removedCount = high - low - slots;
+        if (removedCount > 0 && low < count - high) {
+            System.arraycopy(ranges, head, ranges, head + removedCount * STRIDE, low * STRIDE);
+            head += removedCount * STRIDE;
+            count -= removedCount;
             return;
         }
-        int wanted = count - gone;
-        if (at(wanted) > runs.length) {
-            long[] larger = new long[Math.max(wanted, count * 2) * STRIDE];
-            System.arraycopy(runs, head, larger, 0, count * STRIDE);
-            runs = larger;
+        int newCount = count - removedCount;
+        if (offsetOf(newCount) > ranges.length) {
+            long[] larger = new long[Math.max(newCount, count * 2) * STRIDE];
+            System.arraycopy(ranges, head, larger, 0, count * STRIDE);
+            ranges = larger;
             head = 0;
         }
-        System.arraycopy(runs, at(high), runs, at(low + by), (count - high) * STRIDE);
-        count = wanted;
+        System.arraycopy(ranges, offsetOf(high), ranges, offsetOf(low + slots), (count - high) * STRIDE);
+        count = newCount;
     }
 
-    private void set(int run, long fromEpoch, long fromIndex, long toEpoch, long toIndex) {
-        int at = at(run);
-        runs[at] = fromEpoch;
-        runs[at + 1] = fromIndex;
-        runs[at + 2] = toEpoch;
-        runs[at + 3] = toIndex;
+    private void set(int range, long fromEpoch, long fromIndex, long toEpoch, long toIndex) {
+        int offset = offsetOf(range);
+        ranges[offset] = fromEpoch;
+        ranges[offset + 1] = fromIndex;
+        ranges[offset + 2] = toEpoch;
+        ranges[offset + 3] = toIndex;
     }
 
     private int firstEndingAtOrAfter(long epoch, long index) {
         int low = 0;
         int high = count;
-        if (count > 0 && compare(runs[at(count - 1) + 2], runs[at(count - 1) + 3], epoch, index) < 0) {
+        if (count > 0 && compare(ranges[offsetOf(count - 1) + 2], ranges[offsetOf(count - 1) + 3], epoch, index) < 0) {
             return count;
         }
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (compare(runs[at(middle) + 2], runs[at(middle) + 3], epoch, index) < 0) {
+            if (compare(ranges[offsetOf(middle) + 2], ranges[offsetOf(middle) + 3], epoch, index) < 0) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -440,10 +459,11 @@ public final class IdRangeSet {
         return low;
     }
 
-    private int compareFrom(int run, IdRangeSet other, int itsRun) {
-        int a = at(run);
-        int b = other.at(itsRun);
-        return compare(runs[a], runs[a + 1], other.runs[b], other.runs[b + 1]);
+    private int compareStarts(int range, IdRangeSet other, int otherRange) {
+        int thisOffset = offsetOf(range);
+        int otherOffset = other.offsetOf(otherRange);
+        return compare(
+                ranges[thisOffset], ranges[thisOffset + 1], other.ranges[otherOffset], other.ranges[otherOffset + 1]);
     }
 
     private static int compare(long epoch, long index, long otherEpoch, long otherIndex) {
@@ -454,18 +474,18 @@ public final class IdRangeSet {
     public boolean equals(Object other) {
         return other instanceof IdRangeSet set
                 && count == set.count
-                && Arrays.equals(runs, head, at(count), set.runs, set.head, set.at(set.count));
+                && Arrays.equals(ranges, head, offsetOf(count), set.ranges, set.head, set.offsetOf(set.count));
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(Arrays.copyOfRange(runs, head, at(count)));
+        return Arrays.hashCode(Arrays.copyOfRange(ranges, head, offsetOf(count)));
     }
 
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder("[");
-        forEachRun((fromEpoch, fromIndex, toEpoch, toIndex) -> {
+        forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> {
             text.append(text.length() > 1 ? " " : "")
                     .append(fromEpoch)
                     .append('/')

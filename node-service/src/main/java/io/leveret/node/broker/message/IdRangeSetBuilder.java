@@ -9,11 +9,11 @@ import java.util.Arrays;
  */
 public final class IdRangeSetBuilder {
     private static final int STRIDE = IdRangeSet.STRIDE;
-    private static final int START_LONGS = STRIDE;
+    private static final int INITIAL_LENGTH = STRIDE;
     /** A longer array is not reused for the next set. */
-    private static final int KEPT_LONGS_MAX = 8192 * STRIDE;
+    private static final int MAX_RETAINED_LENGTH = 8192 * STRIDE;
 
-    private long[] runs = new long[START_LONGS];
+    private long[] ranges = new long[INITIAL_LENGTH];
     private int length;
     private boolean isSorted = true;
 
@@ -24,21 +24,21 @@ public final class IdRangeSetBuilder {
     /** Adds first..last (inclusive) of one epoch. */
     public IdRangeSetBuilder add(long epoch, long first, long last) {
         if (length > 0) {
-            long lastEpoch = runs[length - 2];
-            long lastIndex = runs[length - 1];
+            long lastEpoch = ranges[length - 2];
+            long lastIndex = ranges[length - 1];
             if (epoch == lastEpoch && first == lastIndex + 1) {
-                runs[length - 1] = last;
+                ranges[length - 1] = last;
                 return this;
             }
             isSorted &= epoch > lastEpoch || (epoch == lastEpoch && first > lastIndex);
         }
-        if (length == runs.length) {
-            runs = Arrays.copyOf(runs, 2 * length);
+        if (length == ranges.length) {
+            ranges = Arrays.copyOf(ranges, 2 * length);
         }
-        runs[length] = epoch;
-        runs[length + 1] = first;
-        runs[length + 2] = epoch;
-        runs[length + 3] = last;
+        ranges[length] = epoch;
+        ranges[length + 1] = first;
+        ranges[length + 2] = epoch;
+        ranges[length + 3] = last;
         length += STRIDE;
         return this;
     }
@@ -48,7 +48,7 @@ public final class IdRangeSetBuilder {
     }
 
     /** The number of runs so far, before they are sorted and joined. It determines the memory of the builder. */
-    public int runCount() {
+    public int rangeCount() {
         return length / STRIDE;
     }
 
@@ -57,20 +57,20 @@ public final class IdRangeSetBuilder {
         if (!isSorted) {
             sort();
         }
-        IdRangeSet built = new IdRangeSet(Arrays.copyOf(runs, length), length / STRIDE);
+        IdRangeSet result = new IdRangeSet(Arrays.copyOf(ranges, length), length / STRIDE);
         length = 0;
         isSorted = true;
-        if (runs.length > KEPT_LONGS_MAX) {
-            runs = new long[START_LONGS];
+        if (ranges.length > MAX_RETAINED_LENGTH) {
+            ranges = new long[INITIAL_LENGTH];
         }
-        return built;
+        return result;
     }
 
     private void sort() {
         // A merge sort over runs. It needs no boxing, and the usual input consists of a few sorted sequences, which
         // take few passes.
-        long[] from = runs;
-        long[] to = new long[runs.length];
+        long[] from = ranges;
+        long[] to = new long[ranges.length];
         boolean isMerged = false;
         while (!isMerged) {
             int sequences = mergePass(from, to);
@@ -79,7 +79,7 @@ public final class IdRangeSetBuilder {
             to = swap;
             isMerged = sequences <= 1;
         }
-        runs = from;
+        ranges = from;
         coalesce();
     }
 
@@ -89,24 +89,25 @@ public final class IdRangeSetBuilder {
      * @return the number of remaining sequences
      */
     private int mergePass(long[] from, long[] to) {
-        int left = 0;
+        int start = 0;
         int sequences = 0;
-        while (left < length) {
-            int middle = sequenceEnd(from, left);
+        while (start < length) {
+            int middle = sequenceEnd(from, start);
             int end = middle < length ? sequenceEnd(from, middle) : middle;
-            int a = left;
-            int b = middle;
-            for (int at = left; at < end; at += STRIDE) {
-                boolean takesA = b >= end || (a < middle && !isBefore(from, b, a));
-                int source = takesA ? a : b;
-                System.arraycopy(from, source, to, at, STRIDE);
-                if (takesA) {
-                    a += STRIDE;
+            int leftOffset = start;
+            int rightOffset = middle;
+            for (int offset = start; offset < end; offset += STRIDE) {
+                boolean takeLeft =
+                        rightOffset >= end || (leftOffset < middle && !isBefore(from, rightOffset, leftOffset));
+                int source = takeLeft ? leftOffset : rightOffset;
+                System.arraycopy(from, source, to, offset, STRIDE);
+                if (takeLeft) {
+                    leftOffset += STRIDE;
                 } else {
-                    b += STRIDE;
+                    rightOffset += STRIDE;
                 }
             }
-            left = end;
+            start = end;
             sequences++;
         }
         return sequences;
@@ -126,15 +127,15 @@ public final class IdRangeSetBuilder {
 
     /** Joins runs of one epoch that overlap or touch. */
     private void coalesce() {
-        int kept = STRIDE;
-        for (int at = STRIDE; at < length; at += STRIDE) {
-            if (runs[at] == runs[kept - 2] && runs[at + 1] <= runs[kept - 1] + 1) {
-                runs[kept - 1] = Math.max(runs[kept - 1], runs[at + 3]);
+        int writeOffset = STRIDE;
+        for (int offset = STRIDE; offset < length; offset += STRIDE) {
+            if (ranges[offset] == ranges[writeOffset - 2] && ranges[offset + 1] <= ranges[writeOffset - 1] + 1) {
+                ranges[writeOffset - 1] = Math.max(ranges[writeOffset - 1], ranges[offset + 3]);
             } else {
-                System.arraycopy(runs, at, runs, kept, STRIDE);
-                kept += STRIDE;
+                System.arraycopy(ranges, offset, ranges, writeOffset, STRIDE);
+                writeOffset += STRIDE;
             }
         }
-        length = kept;
+        length = writeOffset;
     }
 }

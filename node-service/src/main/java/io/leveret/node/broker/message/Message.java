@@ -19,12 +19,12 @@ public final class Message {
     private final byte[] body;
     private final boolean isPersistent;
     private final boolean isShared;
-    private final @Nullable PublishId origin;
+    private final @Nullable PublishId publishId;
 
     /**
      * @param header property flags and property list of the content header, exactly as on the wire (AMQP 0-9-1
      *     §4.2.6.1), without class, weight and body size
-     * @param isPersistent whether a durable queue stores it: delivery-mode is 2, or see {@link #persistent}
+     * @param isPersistent whether a durable queue stores it: delivery-mode is 2, or see {@link #asPersistent}
      */
     public Message(String exchange, String routingKey, byte[] header, byte[] body, boolean isPersistent) {
         this(exchange, routingKey, header, body, isPersistent, false, null);
@@ -37,37 +37,37 @@ public final class Message {
             byte[] body,
             boolean isPersistent,
             boolean isShared,
-            @Nullable PublishId origin) {
+            @Nullable PublishId publishId) {
         this.exchange = exchange;
         this.routingKey = routingKey;
         this.header = header;
         this.body = body;
         this.isPersistent = isPersistent;
         this.isShared = isShared;
-        this.origin = origin;
+        this.publishId = publishId;
     }
 
     /**
      * The same message with its origin. Replicas recognise a repeated publish by its origin, even if the message is not
      * on disk.
      */
-    public Message withOrigin(@Nullable PublishId named) {
-        return new Message(exchange, routingKey, header, body, isPersistent, isShared, named);
+    public Message withOrigin(@Nullable PublishId newOrigin) {
+        return new Message(exchange, routingKey, header, body, isPersistent, isShared, newOrigin);
     }
 
     /** The same message, to be stored whatever its delivery-mode. Its properties stay as they were published. */
-    public Message persistent() {
-        return new Message(exchange, routingKey, header, body, true, isShared, origin);
+    public Message asPersistent() {
+        return new Message(exchange, routingKey, header, body, true, isShared, publishId);
     }
 
-    /** Whether the body should be {@link #shared} if the message is routed to this many queues. */
-    public boolean isWorthSharing(int queues) {
-        return body.length >= MIN_SHARED_BYTES && (queues - 1L) * body.length >= MIN_SAVED_BYTES;
+    /** Whether the body should be {@link #asShared} if the message is routed to this many queues. */
+    public boolean isWorthSharing(int queueCount) {
+        return body.length >= MIN_SHARED_BYTES && (queueCount - 1L) * body.length >= MIN_SAVED_BYTES;
     }
 
     /** The same message, marked so that its body crosses each link once for all queues. The mark is not stored. */
-    public Message shared() {
-        return new Message(exchange, routingKey, header, body, isPersistent, true, origin);
+    public Message asShared() {
+        return new Message(exchange, routingKey, header, body, isPersistent, true, publishId);
     }
 
     public boolean isShared() {
@@ -98,7 +98,7 @@ public final class Message {
 
     /** The publish that brought the message. Null outside of queues, and for a publish that is never repeated. */
     public @Nullable PublishId origin() {
-        return origin;
+        return publishId;
     }
 
     /** The approximate number of bytes in memory, for limits. */

@@ -39,20 +39,20 @@ public final class MessageProperties {
 
     /** The headers, unmodifiable; empty if there are none. */
     public Map<String, @Nullable Object> headers() {
-        Map<String, @Nullable Object> known = headers;
-        if (known == null) {
-            known = index.has(Property.HEADERS)
+        Map<String, @Nullable Object> decoded = headers;
+        if (decoded == null) {
+            decoded = index.has(Property.HEADERS)
                     ? FieldTableCodec.decode(raw, index.headersStart(), index.headersLength())
                     : Map.of();
-            headers = known;
+            headers = decoded;
         }
-        return known;
+        return decoded;
     }
 
     /** The encoded elements of a header that is an array. Empty if the header is missing or has another type. */
     public List<EncodedValue> headerElements(String name) {
         return index.has(Property.HEADERS)
-                ? FieldTableCodec.elements(raw, index.headersStart(), index.headersLength(), name)
+                ? FieldTableCodec.arrayElements(raw, index.headersStart(), index.headersLength(), name)
                 : List.of();
     }
 
@@ -70,7 +70,7 @@ public final class MessageProperties {
                         default -> text(property);
                     };
             if (value != null) {
-                fields.put(property.word(), value);
+                fields.put(property.externalName(), value);
             }
         }
         return fields;

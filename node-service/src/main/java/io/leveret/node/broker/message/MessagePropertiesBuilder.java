@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 public final class MessagePropertiesBuilder {
     private final Map<Property, Object> values = new EnumMap<>(Property.class);
 
-    MessagePropertiesBuilder(MessageProperties from) {
+    MessagePropertiesBuilder(MessageProperties original) {
         for (Property property : Property.values()) {
-            if (!from.has(property)) {
+            if (!original.has(property)) {
                 continue;
             }
             switch (property) {
-                case DELIVERY_MODE -> deliveryMode(from.deliveryMode());
-                case PRIORITY -> priority(from.priority());
-                case TIMESTAMP -> timestamp(from.timestamp());
-                default -> set(property, from.bytes(property));
+                case DELIVERY_MODE -> deliveryMode(original.deliveryMode());
+                case PRIORITY -> priority(original.priority());
+                case TIMESTAMP -> timestamp(original.timestamp());
+                default -> set(property, original.bytes(property));
             }
         }
     }
@@ -38,12 +38,12 @@ public final class MessagePropertiesBuilder {
      * @throws FieldTableException when the present headers cannot be read, or the type of an added one cannot be in a
      *     table
      */
-    public MessagePropertiesBuilder changeHeaders(Set<String> without, Map<String, ?> with) {
-        byte[] known = encodedHeaders();
-        if (known.length == 0 && with.isEmpty()) {
+    public MessagePropertiesBuilder changeHeaders(Set<String> removedNames, Map<String, ?> addedHeaders) {
+        byte[] existing = encodedHeaders();
+        if (existing.length == 0 && addedHeaders.isEmpty()) {
             return this;
         }
-        return set(Property.HEADERS, FieldTableCodec.splice(known, 0, known.length, without, with));
+        return set(Property.HEADERS, FieldTableCodec.splice(existing, 0, existing.length, removedNames, addedHeaders));
     }
 
     /** The encoded content of the headers; empty if there are none. */

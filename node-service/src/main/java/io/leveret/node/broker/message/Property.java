@@ -21,10 +21,10 @@ public enum Property {
 
     static final int COUNT = 14;
 
-    private final String word = name().toLowerCase(Locale.ROOT);
+    private final String externalName = name().toLowerCase(Locale.ROOT);
 
     /** The name in JSON and in traces. */
-    public String word() {
-        return word;
+    public String externalName() {
+        return externalName;
     }
 }

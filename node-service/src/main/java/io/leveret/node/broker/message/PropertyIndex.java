@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PropertyIndex {
     private static final int ABSENT = -1;
-    private static final byte[] NOTHING = {0, 0};
+    private static final byte[] EMPTY_HEADER = {0, 0};
 
     private final int[] offsets = new int[Property.COUNT];
-    private byte[] raw = NOTHING;
+    private byte[] raw = EMPTY_HEADER;
 
     public PropertyIndex() {
         Arrays.fill(offsets, ABSENT);
@@ -32,12 +32,12 @@ public final class PropertyIndex {
             throw new FieldTableException("property flags are missing");
         }
         int flags = unsignedShort(0);
-        int at = 2;
+        int offset = 2;
         // Bit 0 announces another word of flags, but all properties of class basic are in the first.
-        for (int more = flags; (more & 1) != 0; at += 2) {
-            need(at, 2);
-            more = unsignedShort(at);
-            if ((more & ~1) != 0) {
+        for (int flagWord = flags; (flagWord & 1) != 0; offset += 2) {
+            requireBytes(offset, 2);
+            flagWord = unsignedShort(offset);
+            if ((flagWord & ~1) != 0) {
                 throw new FieldTableException("unknown property flags");
             }
         }
@@ -46,11 +46,11 @@ public final class PropertyIndex {
         }
         for (int i = 0; i < Property.COUNT; i++) {
             if ((flags & (0x8000 >> i)) != 0) {
-                offsets[i] = at;
-                at = endOf(i, at);
+                offsets[i] = offset;
+                offset = endOf(i, offset);
             }
         }
-        if (at != header.length) {
+        if (offset != header.length) {
             throw new FieldTableException("properties are longer than their flags say");
         }
     }
@@ -66,44 +66,45 @@ public final class PropertyIndex {
      */
     public void checkHeaders() {
         if (has(Property.HEADERS)) {
-            FieldTableCodec.check(raw, headersStart(), headersLength());
+            FieldTableCodec.validate(raw, headersStart(), headersLength());
         }
     }
 
     /** The encoded content of a string property or of the headers. The property must be there. */
     byte[] bytes(Property property) {
-        int at = offsets[property.ordinal()];
+        int offset = offsets[property.ordinal()];
         return property == Property.HEADERS
                 ? Arrays.copyOfRange(raw, headersStart(), headersStart() + headersLength())
-                : Arrays.copyOfRange(raw, at + 1, at + 1 + (raw[at] & 0xff));
+                : Arrays.copyOfRange(raw, offset + 1, offset + 1 + (raw[offset] & 0xff));
     }
 
     /** A string property; null if it is missing. */
     public @Nullable String text(Property property) {
-        int at = offsets[property.ordinal()];
-        return at == ABSENT ? null : new String(raw, at + 1, raw[at] & 0xff, StandardCharsets.UTF_8);
+        int offset = offsets[property.ordinal()];
+        return offset == ABSENT ? null : new String(raw, offset + 1, raw[offset] & 0xff, StandardCharsets.UTF_8);
     }
 
     /** A property of one byte as a number from 0 to 255; -1 if it is missing. */
     public int octet(Property property) {
-        int at = offsets[property.ordinal()];
-        return at == ABSENT ? ABSENT : raw[at] & 0xff;
+        int offset = offsets[property.ordinal()];
+        return offset == ABSENT ? ABSENT : raw[offset] & 0xff;
     }
 
     /** Whether a string property is there and has this value, which is given in UTF-8. */
-    public boolean is(Property property, byte[] text) {
-        int at = offsets[property.ordinal()];
-        return at != ABSENT && Arrays.equals(raw, at + 1, at + 1 + (raw[at] & 0xff), text, 0, text.length);
+    public boolean hasValue(Property property, byte[] expected) {
+        int offset = offsets[property.ordinal()];
+        return offset != ABSENT
+                && Arrays.equals(raw, offset + 1, offset + 1 + (raw[offset] & 0xff), expected, 0, expected.length);
     }
 
     /** Seconds since 1970; null if it is missing. */
     @Nullable
     Long timestamp() {
-        int at = offsets[Property.TIMESTAMP.ordinal()];
-        if (at == ABSENT) {
+        int offset = offsets[Property.TIMESTAMP.ordinal()];
+        if (offset == ABSENT) {
             return null;
         }
-        return ((long) int32(at) << 32) | (int32(at + 4) & 0xffff_ffffL);
+        return ((long) int32(offset) << 32) | (int32(offset + 4) & 0xffff_ffffL);
     }
 
     /** The first byte of the content of the headers. They must be there. */
@@ -115,36 +116,36 @@ public final class PropertyIndex {
         return int32(offsets[Property.HEADERS.ordinal()]);
     }
 
-    private int endOf(int property, int at) {
+    private int endOf(int property, int offset) {
         if (property == Property.HEADERS.ordinal()) {
-            need(at, 4);
-            int length = int32(at);
-            need(at + 4, length);
-            return at + 4 + length;
+            requireBytes(offset, 4);
+            int length = int32(offset);
+            requireBytes(offset + 4, length);
+            return offset + 4 + length;
         } else if (property == Property.DELIVERY_MODE.ordinal() || property == Property.PRIORITY.ordinal()) {
-            need(at, 1);
-            return at + 1;
+            requireBytes(offset, 1);
+            return offset + 1;
         } else if (property == Property.TIMESTAMP.ordinal()) {
-            need(at, 8);
-            return at + 8;
+            requireBytes(offset, 8);
+            return offset + 8;
         }
-        need(at, 1);
-        int length = raw[at] & 0xff;
-        need(at + 1, length);
-        return at + 1 + length;
+        requireBytes(offset, 1);
+        int length = raw[offset] & 0xff;
+        requireBytes(offset + 1, length);
+        return offset + 1 + length;
     }
 
-    private void need(int at, int length) {
-        if (length < 0 || raw.length - at < length) {
+    private void requireBytes(int offset, int length) {
+        if (length < 0 || raw.length - offset < length) {
             throw new FieldTableException("a property is longer than the content header");
         }
     }
 
-    private int unsignedShort(int at) {
-        return ((raw[at] & 0xff) << 8) | (raw[at + 1] & 0xff);
+    private int unsignedShort(int offset) {
+        return ((raw[offset] & 0xff) << 8) | (raw[offset + 1] & 0xff);
     }
 
-    private int int32(int at) {
-        return (unsignedShort(at) << 16) | unsignedShort(at + 2);
+    private int int32(int offset) {
+        return (unsignedShort(offset) << 16) | unsignedShort(offset + 2);
     }
 }

@@ -12,7 +12,7 @@ public record PublishId(int node, long boot, long channel, long number) {
     /**
      * Used in place of a node number when the publish is a dead letter of another queue. Numbers of nodes begin with 1.
      */
-    public static final int LETTER = 0;
+    public static final int DEAD_LETTER_NODE = 0;
 
     /**
      * The origin of a dead letter. It is the same however often the letter is sent, and whichever node leads the
@@ -22,10 +22,10 @@ public record PublishId(int node, long boot, long channel, long number) {
      * @param id its id there
      */
     public static PublishId ofDeadLetter(long source, MessageId id) {
-        return new PublishId(LETTER, source, id.epoch(), id.index());
+        return new PublishId(DEAD_LETTER_NODE, source, id.epoch(), id.index());
     }
 
     public boolean isDeadLetter() {
-        return node == LETTER;
+        return node == DEAD_LETTER_NODE;
     }
 }

@@ -16,23 +16,23 @@ import org.jspecify.annotations.Nullable;
  * wrong length in them cannot make the reader take more memory than there are bytes.
  */
 public final class RecordReader {
-    private static final Supplier<ByteBuffer> NO_PIECES = () -> {
+    private static final Supplier<ByteBuffer> NO_CHUNKS = () -> {
         throw new CodecException("truncated record");
     };
 
-    private final Supplier<ByteBuffer> pieces;
+    private final Supplier<ByteBuffer> chunks;
     /** The number of bytes in the pieces that were not taken yet. */
-    private long ahead;
+    private long unfetchedBytes;
 
     private byte[] bytes;
     private int end;
     private int position;
 
-    /** The last bytes of the record, if they are in an array of their own. They count as {@link #ahead}. */
+    /** The last bytes of the record, if they are in an array of their own. They count as {@link #unfetchedBytes}. */
     private byte @Nullable [] trailer;
 
     public RecordReader(byte[] bytes, int offset, int length) {
-        this.pieces = NO_PIECES;
+        this.chunks = NO_CHUNKS;
         this.bytes = bytes;
         this.position = offset;
         this.end = offset + length;
@@ -42,11 +42,11 @@ public final class RecordReader {
      * A reader that keeps one piece at a time in memory.
      *
      * @param length number of bytes in all pieces
-     * @param pieces returns the next piece, which is not empty; asked only while bytes are left
+     * @param chunks returns the next piece, which is not empty; asked only while bytes are left
      */
-    public RecordReader(long length, Supplier<ByteBuffer> pieces) {
-        this.pieces = pieces;
-        this.ahead = length;
+    public RecordReader(long length, Supplier<ByteBuffer> chunks) {
+        this.chunks = chunks;
+        this.unfetchedBytes = length;
         this.bytes = new byte[0];
     }
 
@@ -55,55 +55,55 @@ public final class RecordReader {
     }
 
     /**
-     * A reader of what {@link RecordWriter#sealed} gave.
+     * A reader of what {@link RecordWriter#finishWithChecksum} gave.
      *
      * @throws CodecException when the check sum does not fit
      */
-    public static RecordReader ofSealed(byte[] sealed) {
-        int length = sealed.length - Integer.BYTES;
+    public static RecordReader ofChecksummed(byte[] checksummed) {
+        int length = checksummed.length - Integer.BYTES;
         if (length < 0) {
             throw new CodecException("record is too short for its checksum");
         }
         CRC32C crc = new CRC32C();
-        crc.update(sealed, 0, length);
-        if ((int) crc.getValue() != ByteBuffer.wrap(sealed).getInt(length)) {
+        crc.update(checksummed, 0, length);
+        if ((int) crc.getValue() != ByteBuffer.wrap(checksummed).getInt(length)) {
             throw new CodecException("checksum mismatch");
         }
-        return new RecordReader(sealed, 0, length);
+        return new RecordReader(checksummed, 0, length);
     }
 
     /**
      * Appends an array to the record. It must be read by one call of {@link #getRaw}, which returns it without a copy.
      *
-     * @param last null appends nothing
+     * @param trailingBytes null appends nothing
      * @return this reader
      */
-    public RecordReader withTrailer(byte @Nullable [] last) {
-        if (last != null) {
-            trailer = last;
-            ahead = last.length;
+    public RecordReader withTrailer(byte @Nullable [] trailingBytes) {
+        if (trailingBytes != null) {
+            trailer = trailingBytes;
+            unfetchedBytes = trailingBytes.length;
         }
         return this;
     }
 
     private byte @Nullable [] takeTrailer() {
-        byte[] taken = trailer;
+        byte[] result = trailer;
         trailer = null;
-        ahead = 0;
-        return taken;
+        unfetchedBytes = 0;
+        return result;
     }
 
     /** A reader for the next bytes. This reader continues after them. */
-    public RecordReader part(int length) {
+    public RecordReader slice(int length) {
         if (trailer != null && length == remaining()) {
-            return part(end - position).withTrailer(takeTrailer());
+            return slice(end - position).withTrailer(takeTrailer());
         }
         int start = skip(length);
         return new RecordReader(bytes, start, length);
     }
 
     public long remaining() {
-        return ahead + end - position;
+        return unfetchedBytes + end - position;
     }
 
     /** Makes sure that the next bytes are in the array. */
@@ -112,25 +112,25 @@ public final class RecordReader {
             if (count > remaining()) {
                 throw new CodecException("truncated record");
             }
-            gather(Math.toIntExact(count));
+            fetchChunks(Math.toIntExact(count));
         }
     }
 
     /** Parts may still use the array, so the next pieces get one of their own. */
-    private void gather(int count) {
-        byte[] gathered = Arrays.copyOfRange(bytes, position, end);
-        int filled = gathered.length;
+    private void fetchChunks(int count) {
+        byte[] combined = Arrays.copyOfRange(bytes, position, end);
+        int filled = combined.length;
         while (filled < count) {
-            ByteBuffer piece = pieces.get();
-            int length = piece.remaining();
-            if (gathered.length < filled + length) {
-                gathered = Arrays.copyOf(gathered, Math.max(filled + length, count));
+            ByteBuffer chunk = chunks.get();
+            int length = chunk.remaining();
+            if (combined.length < filled + length) {
+                combined = Arrays.copyOf(combined, Math.max(filled + length, count));
             }
-            piece.get(gathered, filled, length);
+            chunk.get(combined, filled, length);
             filled += length;
-            ahead -= length;
+            unfetchedBytes -= length;
         }
-        bytes = gathered;
+        bytes = combined;
         position = 0;
         end = filled;
     }
@@ -172,8 +172,8 @@ public final class RecordReader {
         return start;
     }
 
-    /** See {@link RecordWriter#putVar}. */
-    public long getVar() {
+    /** See {@link RecordWriter#putVarint}. */
+    public long getVarint() {
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {
             int next = getByte();
@@ -193,7 +193,7 @@ public final class RecordReader {
      * is refused. This bounds the memory that damaged input can request.
      */
     public int getCount() {
-        long value = getVar();
+        long value = getVarint();
         if (value < 0 || value > Math.min(remaining(), Integer.MAX_VALUE)) {
             throw new CodecException("invalid count " + value + " with " + remaining() + " bytes left");
         }
@@ -201,7 +201,7 @@ public final class RecordReader {
     }
 
     public int getInt() {
-        long value = getVar();
+        long value = getVarint();
         if (value < 0 || value > Integer.MAX_VALUE) {
             throw new CodecException("number " + value + " is out of range");
         }
@@ -209,21 +209,21 @@ public final class RecordReader {
     }
 
     public MessageId getId() {
-        return new MessageId(getVar(), getVar());
+        return new MessageId(getVarint(), getVarint());
     }
 
-    /** See {@link RecordWriter#putRuns}. */
-    public IdRangeSet getRuns() {
+    /** See {@link RecordWriter#putRanges}. */
+    public IdRangeSet getRanges() {
         int count = getCount();
         IdRangeSet set = new IdRangeSet(count);
         long epoch = 0;
         long index = 0;
-        for (int run = 0; run < count; run++) {
-            long fromEpoch = epoch + getVar();
-            long fromIndex = (fromEpoch == epoch ? index : 0) + getVar();
-            long toEpoch = fromEpoch + getVar();
-            long toIndex = (toEpoch == fromEpoch ? fromIndex : 0) + getVar();
-            boolean isInOrder = run == 0 || !IdRangeSet.isTouching(epoch, index, fromEpoch, fromIndex);
+        for (int range = 0; range < count; range++) {
+            long fromEpoch = epoch + getVarint();
+            long fromIndex = (fromEpoch == epoch ? index : 0) + getVarint();
+            long toEpoch = fromEpoch + getVarint();
+            long toIndex = (toEpoch == fromEpoch ? fromIndex : 0) + getVarint();
+            boolean isInOrder = range == 0 || !IdRangeSet.isTouching(epoch, index, fromEpoch, fromIndex);
             boolean isForward = toEpoch > fromEpoch || (toEpoch == fromEpoch && toIndex >= fromIndex);
             if (!isInOrder || !isForward || fromEpoch < 0 || fromIndex < 0 || toIndex < 0) {
                 throw new CodecException("runs are out of order");
@@ -236,10 +236,10 @@ public final class RecordReader {
     }
 
     /** See {@link RecordWriter#putList}. */
-    public <T> List<T> getList(Function<RecordReader, T> element) {
+    public <T> List<T> getList(Function<RecordReader, T> elementReader) {
         List<T> list = new ArrayList<>();
-        for (int left = getCount(); left > 0; left--) {
-            list.add(element.apply(this));
+        for (int elementsLeft = getCount(); elementsLeft > 0; elementsLeft--) {
+            list.add(elementReader.apply(this));
         }
         return List.copyOf(list);
     }
@@ -261,15 +261,15 @@ public final class RecordReader {
     }
 
     public String getText() {
-        return text(getCount());
+        return readUtf8(getCount());
     }
 
     /** See {@link RecordWriter#putShortText}. */
     public String getShortText() {
-        return text(getByte());
+        return readUtf8(getByte());
     }
 
-    private String text(int count) {
+    private String readUtf8(int count) {
         int start = skip(count);
         return count == 0 ? "" : new String(bytes, start, count, StandardCharsets.UTF_8);
     }
@@ -280,7 +280,7 @@ public final class RecordReader {
     }
 
     /** Reads a constant of an enum, which is stored as one byte with its ordinal. */
-    public <E extends Enum<E>> E getConstant(E[] constants) {
+    public <E extends Enum<E>> E getEnum(E[] constants) {
         int ordinal = getByte();
         if (ordinal >= constants.length) {
             throw new CodecException("invalid enum ordinal " + ordinal);

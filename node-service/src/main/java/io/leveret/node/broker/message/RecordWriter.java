@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
  * be larger than memory. One thread.
  */
 public final class RecordWriter {
-    private static final int FIRST_BYTES = 256;
-    private static final int DOUBLED_BYTES_MAX = 1 << 20;
+    private static final int INITIAL_CAPACITY = 256;
+    private static final int MAX_DOUBLING_BYTES = 1 << 20;
 
-    private final int pieceBytes;
+    private final int chunkBytes;
     private final @Nullable Consumer<ByteBuffer> sink;
     private byte[] bytes;
     private int length;
 
     public RecordWriter() {
-        this(FIRST_BYTES);
+        this(INITIAL_CAPACITY);
     }
 
     public RecordWriter(int capacity) {
@@ -34,16 +34,16 @@ public final class RecordWriter {
     /**
      * A writer that keeps at most one piece in memory. Call {@link #flush} at the end.
      *
-     * @param pieceBytes the maximum size of a piece, unless a single array is larger
+     * @param chunkBytes the maximum size of a piece, unless a single array is larger
      * @param sink gets the pieces in order; each is valid during the call only
      */
-    public RecordWriter(int pieceBytes, Consumer<ByteBuffer> sink) {
-        this(new byte[Math.min(pieceBytes, FIRST_BYTES)], pieceBytes, sink);
+    public RecordWriter(int chunkBytes, Consumer<ByteBuffer> sink) {
+        this(new byte[Math.min(chunkBytes, INITIAL_CAPACITY)], chunkBytes, sink);
     }
 
-    private RecordWriter(byte[] bytes, int pieceBytes, @Nullable Consumer<ByteBuffer> sink) {
+    private RecordWriter(byte[] bytes, int chunkBytes, @Nullable Consumer<ByteBuffer> sink) {
         this.bytes = bytes;
-        this.pieceBytes = pieceBytes;
+        this.chunkBytes = chunkBytes;
         this.sink = sink;
     }
 
@@ -74,7 +74,7 @@ public final class RecordWriter {
     }
 
     /** The written bytes, followed by their CRC-32C. */
-    public byte[] sealed() {
+    public byte[] finishWithChecksum() {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);
         putFixedInt((int) crc.getValue());
@@ -82,7 +82,7 @@ public final class RecordWriter {
     }
 
     public void putByte(int value) {
-        require(1);
+        ensureCapacity(1);
         bytes[length++] = (byte) value;
     }
 
@@ -91,13 +91,13 @@ public final class RecordWriter {
     }
 
     public void putFixedInt(int value) {
-        require(Integer.BYTES);
+        ensureCapacity(Integer.BYTES);
         ByteBuffer.wrap(bytes).putInt(length, value);
         length += Integer.BYTES;
     }
 
     public void putFixedLong(long value) {
-        require(Long.BYTES);
+        ensureCapacity(Long.BYTES);
         ByteBuffer.wrap(bytes).putLong(length, value);
         length += Long.BYTES;
     }
@@ -106,58 +106,58 @@ public final class RecordWriter {
      * Writes an unsigned number with seven bits in each byte, the lowest bits first. So small numbers are short, and
      * all 64 bits can be used.
      */
-    public void putVar(long value) {
-        require(10);
-        long rest = value;
-        while ((rest & ~0x7FL) != 0) {
-            bytes[length++] = (byte) (rest | 0x80);
-            rest >>>= 7;
+    public void putVarint(long value) {
+        ensureCapacity(10);
+        long remainingBits = value;
+        while ((remainingBits & ~0x7FL) != 0) {
+            bytes[length++] = (byte) (remainingBits | 0x80);
+            remainingBits >>>= 7;
         }
-        bytes[length++] = (byte) rest;
+        bytes[length++] = (byte) remainingBits;
     }
 
     public void putId(MessageId id) {
-        putVar(id.epoch());
-        putVar(id.index());
+        putVarint(id.epoch());
+        putVarint(id.index());
     }
 
     /**
      * Writes the runs of a set, each as the difference to the run before. Runs of one epoch that are close together
      * take two or three bytes.
      */
-    public void putRuns(IdRangeSet ids) {
-        putVar(ids.runCount());
-        long[] before = {0, 0};
-        ids.forEachRun((fromEpoch, fromIndex, toEpoch, toIndex) -> {
-            putVar(fromEpoch - before[0]);
-            putVar(fromEpoch == before[0] ? fromIndex - before[1] : fromIndex);
-            putVar(toEpoch - fromEpoch);
-            putVar(toEpoch == fromEpoch ? toIndex - fromIndex : toIndex);
-            before[0] = toEpoch;
-            before[1] = toIndex;
+    public void putRanges(IdRangeSet ids) {
+        putVarint(ids.rangeCount());
+        long[] previousEnd = {0, 0};
+        ids.forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> {
+            putVarint(fromEpoch - previousEnd[0]);
+            putVarint(fromEpoch == previousEnd[0] ? fromIndex - previousEnd[1] : fromIndex);
+            putVarint(toEpoch - fromEpoch);
+            putVarint(toEpoch == fromEpoch ? toIndex - fromIndex : toIndex);
+            previousEnd[0] = toEpoch;
+            previousEnd[1] = toIndex;
         });
     }
 
     /** Writes the number of elements, and each of them. */
-    public <T> void putList(Collection<T> elements, BiConsumer<RecordWriter, T> element) {
-        putVar(elements.size());
-        elements.forEach(each -> element.accept(this, each));
+    public <T> void putList(Collection<T> elements, BiConsumer<RecordWriter, T> elementWriter) {
+        putVarint(elements.size());
+        elements.forEach(each -> elementWriter.accept(this, each));
     }
 
     public void putBytes(byte[] value) {
-        putVar(value.length);
+        putVarint(value.length);
         putRaw(value, 0, value.length);
     }
 
     public void putRaw(byte[] value, int offset, int count) {
-        require(count);
+        ensureCapacity(count);
         System.arraycopy(value, offset, bytes, length, count);
         length += count;
     }
 
     public void putBuffer(ByteBuffer source) {
         int count = source.remaining();
-        require(count);
+        ensureCapacity(count);
         source.get(bytes, length, count);
         length += count;
     }
@@ -181,20 +181,20 @@ public final class RecordWriter {
         }
     }
 
-    private void require(int more) {
-        if (bytes.length - length < more) {
-            makeRoom(more);
+    private void ensureCapacity(int extraBytes) {
+        if (bytes.length - length < extraBytes) {
+            flushOrGrow(extraBytes);
         }
     }
 
-    private void makeRoom(int more) {
-        if ((long) length + more > pieceBytes) {
+    private void flushOrGrow(int extraBytes) {
+        if ((long) length + extraBytes > chunkBytes) {
             flush();
         }
-        if (bytes.length - length < more) {
+        if (bytes.length - length < extraBytes) {
             // Doubling a large array would need more memory than a small heap has.
-            int growth = bytes.length < DOUBLED_BYTES_MAX ? bytes.length : bytes.length / 4;
-            bytes = Arrays.copyOf(bytes, Math.max(length + more, bytes.length + growth));
+            int growth = bytes.length < MAX_DOUBLING_BYTES ? bytes.length : bytes.length / 4;
+            bytes = Arrays.copyOf(bytes, Math.max(length + extraBytes, bytes.length + growth));
         }
     }
 }

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /** Finds the queues for the messages of one move, and their limits. One thread. */
 final class DestinationResolver {
     /** Stands for a caller without a connection, who may use no exclusive queue. */
-    private static final String NOBODY = "";
+    private static final String NO_CONNECTION = "";
 
     private final VirtualHost vhost;
-    private final PublishPath path;
+    private final PublishPath publishPath;
     private final QueueName source;
     private final MoveRequest request;
     private final Definitions definitions;
@@ -36,7 +36,7 @@ final class DestinationResolver {
     DestinationResolver(
             VirtualHost vhost, QueueName source, MoveRequest request, Definitions definitions, NodeClock clock) {
         this.vhost = vhost;
-        this.path = vhost.path(PublishSource.MOVE);
+        this.publishPath = vhost.publishPath(PublishSource.MOVE);
         this.source = source;
         this.request = request;
         this.definitions = definitions;
@@ -47,83 +47,83 @@ final class DestinationResolver {
      * Where a message goes.
      *
      * @param message as the queues get it
-     * @param obstacle why it goes nowhere; null if there are queues
+     * @param failureReason why it goes nowhere; null if there are queues
      */
     record MoveRoute(
             Message message,
             List<QueueHandle> queues,
-            @Nullable String obstacle) {
-        static MoveRoute none(Message message, String obstacle) {
-            return new MoveRoute(message, List.of(), obstacle);
+            @Nullable String failureReason) {
+        static MoveRoute failed(Message message, String failureReason) {
+            return new MoveRoute(message, List.of(), failureReason);
         }
     }
 
-    PublishPath path() {
-        return path;
+    PublishPath publishPath() {
+        return publishPath;
     }
 
-    MoveRoute of(Message message) {
+    MoveRoute resolve(Message message) {
         if (request.action().equals(MoveRequest.REQUEUE)) {
-            DeadLetterConverter.RequeueTarget revived = DeadLetterConverter.revived(message, source);
-            return revived == null
-                    ? MoveRoute.none(message, "no x-death header names another queue")
-                    : toQueue(revived.queue(), revived.message());
+            DeadLetterConverter.RequeueTarget requeueTarget = DeadLetterConverter.findRequeueTarget(message, source);
+            return requeueTarget == null
+                    ? MoveRoute.failed(message, "no x-death header names another queue")
+                    : routeToQueue(requeueTarget.queue(), requeueTarget.message());
         }
         String destination = request.destination();
         if (destination == null) {
-            return toDeadLetterExchange(message);
+            return routeToDeadLetterExchange(message);
         }
-        return toQueue(
+        return routeToQueue(
                 destination,
                 request.action().equals(MoveRequest.MOVE)
                         ? message.withOrigin(null)
-                        : DeadLetterConverter.rejectedTo(destination, message, source, clock.currentTimeMillis()));
+                        : DeadLetterConverter.asRejectedTo(destination, message, source, clock.currentTimeMillis()));
     }
 
     /** Passes no exchange, so neither bindings nor a CC header add other queues. */
-    private MoveRoute toQueue(String name, Message message) {
+    private MoveRoute routeToQueue(String name, Message message) {
         if (QueueKind.of(name).isInternal()) {
-            return MoveRoute.none(message, "queue '" + name + "' is internal");
+            return MoveRoute.failed(message, "queue '" + name + "' is internal");
         }
-        QueueHandle queue = vhost.findQueue(name, NOBODY);
+        QueueHandle queue = vhost.findQueue(name, NO_CONNECTION);
         return queue == null
-                ? MoveRoute.none(message, "queue '" + name + "' does not exist, or is exclusive")
-                : new MoveRoute(message, path.admit(message, queue).queues(), null);
+                ? MoveRoute.failed(message, "queue '" + name + "' does not exist, or is exclusive")
+                : new MoveRoute(message, publishPath.admit(message, queue).queues(), null);
     }
 
-    private MoveRoute toDeadLetterExchange(Message message) {
+    private MoveRoute routeToDeadLetterExchange(Message message) {
         DefinitionsImage image = definitions.image();
         QueueDefinition queue = image.queue(source);
-        Message dead = queue == null
+        Message deadLetter = queue == null
                 ? null
-                : DeadLetterConverter.rejected(
+                : DeadLetterConverter.asRejected(
                         message, queue, policies.forQueue(image, queue), clock.currentTimeMillis());
-        if (dead == null) {
-            return MoveRoute.none(message, "the queue has no dead-letter exchange");
+        if (deadLetter == null) {
+            return MoveRoute.failed(message, "the queue has no dead-letter exchange");
         }
         try {
-            RoutedMessage routed = path.admit(dead);
-            List<QueueHandle> others = routed.queues().stream()
-                    .filter(each -> !each.name().equals(source))
+            RoutedMessage routed = publishPath.admit(deadLetter);
+            List<QueueHandle> otherQueues = routed.queues().stream()
+                    .filter(handle -> !handle.name().equals(source))
                     .toList();
-            return others.isEmpty()
-                    ? MoveRoute.none(message, "exchange '" + dead.exchange() + "' routes to no other queue")
-                    : new MoveRoute(routed.message(), others, null);
-        } catch (BrokerException noExchange) {
-            return MoveRoute.none(message, String.valueOf(noExchange.getMessage()));
+            return otherQueues.isEmpty()
+                    ? MoveRoute.failed(message, "exchange '" + deadLetter.exchange() + "' routes to no other queue")
+                    : new MoveRoute(routed.message(), otherQueues, null);
+        } catch (BrokerException e) {
+            return MoveRoute.failed(message, String.valueOf(e.getMessage()));
         }
     }
 
     /** Whether all queues of the way still exist. A deleted queue confirms everything. */
-    boolean isIntact(MoveRoute way) {
-        return vhost.current(new RoutedMessage(way.message, way.queues))
+    boolean allQueuesExist(MoveRoute route) {
+        return vhost.refreshHandles(new RoutedMessage(route.message, route.queues))
                 .queues()
-                .equals(way.queues);
+                .equals(route.queues);
     }
 
     /** Also true if another queue has its name now. */
     boolean isDeleted(QueueHandle queue) {
-        return !queue.equals(vhost.findQueue(queue.name().value(), NOBODY));
+        return !queue.equals(vhost.findQueue(queue.name().value(), NO_CONNECTION));
     }
 
     QueueSettings settings(QueueName name) {

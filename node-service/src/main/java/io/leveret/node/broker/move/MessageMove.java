@@ -41,35 +41,35 @@ final class MessageMove {
     private static final String NO_MEMORY = "other moves, restores and replication links hold all memory for such jobs";
 
     private final QueueHandle source;
-    private final DestinationResolver destinations;
+    private final DestinationResolver resolver;
     private final MoveSender sender;
     private final ConfirmAggregator confirms;
     private final MessagePool.Share memory;
-    private final MoveCounters tally;
-    private final PublishPath path;
-    private final Supplier<@Nullable String> refusal;
+    private final MoveCounters counters;
+    private final PublishPath publishPath;
+    private final Supplier<@Nullable String> permissionCheck;
     private final SerialExecutor executor;
-    private MoveSource taker;
+    private MoveSource moveSource;
     private boolean isCancelled;
 
-    /** @param refusal why the author may not move these messages any more; null while the author may */
+    /** @param permissionCheck why the author may not move these messages any more; null while the author may */
     MessageMove(
             QueueHandle source,
-            DestinationResolver destinations,
+            DestinationResolver resolver,
             ConfirmAggregator confirms,
             MessagePool.Share memory,
-            MoveCounters tally,
-            Supplier<@Nullable String> refusal) {
+            MoveCounters counters,
+            Supplier<@Nullable String> permissionCheck) {
         this.source = source;
-        this.destinations = destinations;
-        this.sender = new MoveSender(destinations, confirms);
+        this.resolver = resolver;
+        this.sender = new MoveSender(resolver, confirms);
         this.confirms = confirms;
         this.memory = memory;
-        this.tally = tally;
-        this.path = destinations.path();
-        this.refusal = refusal;
+        this.counters = counters;
+        this.publishPath = resolver.publishPath();
+        this.permissionCheck = permissionCheck;
         this.executor = confirms.executor();
-        this.taker = new MoveSource(source, executor, memory);
+        this.moveSource = new MoveSource(source, executor, memory);
     }
 
     /** Any thread. */
@@ -81,111 +81,112 @@ final class MessageMove {
     void cancel() {
         executor.execute(() -> {
             isCancelled = true;
-            taker.endRound();
+            moveSource.completeBatch();
         });
     }
 
     /** Any thread. */
-    boolean isFrom(QueueName queue) {
+    boolean hasSource(QueueName queue) {
         return source.name().equals(queue);
     }
 
     /** Any thread. */
     MoveView view() {
-        return tally.view();
+        return counters.view();
     }
 
     private void open() {
-        after(taker.open(), opened -> next());
+        whenDone(moveSource.open(), ignored -> startNextBatch());
     }
 
-    private void next() {
+    private void startNextBatch() {
         memory.releaseAll();
-        String alarm = path.blockedBy();
-        String blocked = alarm != null ? "publishers are blocked: " + alarm : taker.hasRoom() ? null : NO_MEMORY;
-        String refused = refusal.get();
-        tally.show(MoveView.RUNNING, blocked);
-        if (tally.left() == 0) {
-            end(MoveView.DONE, null);
+        String alarm = publishPath.blockedReason();
+        String blockedReason =
+                alarm != null ? "publishers are blocked: " + alarm : moveSource.hasCapacity() ? null : NO_MEMORY;
+        String denialReason = permissionCheck.get();
+        counters.updateView(MoveView.RUNNING, blockedReason);
+        if (counters.remaining() == 0) {
+            finish(MoveView.DONE, null);
         } else if (isCancelled) {
-            end(MoveView.CANCELLED, null);
-        } else if (destinations.isDeleted(source)) {
-            end(MoveView.DONE, SOURCE_DELETED);
-        } else if (refused != null) {
-            end(MoveView.FAILED, refused);
-        } else if (blocked != null) {
-            executor.schedule(this::next, ALARM_CHECK_NANOS);
-        } else if (taker.isLeaderGone()) {
-            taker = new MoveSource(source, executor, memory);
-            tally.forgetKept();
+            finish(MoveView.CANCELLED, null);
+        } else if (resolver.isDeleted(source)) {
+            finish(MoveView.DONE, SOURCE_DELETED);
+        } else if (denialReason != null) {
+            finish(MoveView.FAILED, denialReason);
+        } else if (blockedReason != null) {
+            executor.schedule(this::startNextBatch, ALARM_CHECK_NANOS);
+        } else if (moveSource.isLeaderGone()) {
+            moveSource = new MoveSource(source, executor, memory);
+            counters.resetSkipped();
             open();
         } else {
-            after(taker.take(tally.left()), this::taken);
+            whenDone(moveSource.fetchBatch(counters.remaining()), this::onBatchFetched);
         }
     }
 
-    private void taken(List<Delivery> round) {
-        if (isCancelled || taker.isLeaderGone()) {
-            next();
-        } else if (round.isEmpty()) {
-            end(MoveView.DONE, destinations.isDeleted(source) ? SOURCE_DELETED : null);
+    private void onBatchFetched(List<Delivery> batch) {
+        if (isCancelled || moveSource.isLeaderGone()) {
+            startNextBatch();
+        } else if (batch.isEmpty()) {
+            finish(MoveView.DONE, resolver.isDeleted(source) ? SOURCE_DELETED : null);
         } else {
-            after(sender.send(round), this::sent);
+            whenDone(sender.send(batch), this::onBatchSent);
         }
     }
 
-    private void sent(List<MoveSender.SendResult> round) {
+    private void onBatchSent(List<MoveSender.SendResult> batch) {
         List<Delivery> confirmed = new ArrayList<>();
-        List<String> obstacles = new ArrayList<>();
+        List<String> failureReasons = new ArrayList<>();
         boolean hasOneDestination = view().request().destination() != null;
-        for (MoveSender.SendResult each : round) {
-            String obstacle = each.way().obstacle();
-            if (obstacle == null) {
-                confirmed.add(each.delivery());
-                tally.moved(each.way().queues());
+        for (MoveSender.SendResult result : batch) {
+            String failureReason = result.route().failureReason();
+            if (failureReason == null) {
+                confirmed.add(result.delivery());
+                counters.recordMoved(result.route().queues());
             } else if (hasOneDestination) {
-                obstacles.add(obstacle);
+                failureReasons.add(failureReason);
             } else {
-                tally.kept(obstacle);
+                counters.recordSkipped(failureReason);
             }
         }
-        after(confirms.settle(source, taker.ack(confirmed)), isCommitted -> {
-            if (!isCommitted && !destinations.isDeleted(source)) {
-                end(
+        whenDone(confirms.settle(source, moveSource.ack(confirmed)), isCommitted -> {
+            if (!isCommitted && !resolver.isDeleted(source)) {
+                finish(
                         MoveView.FAILED,
                         "the queue did not confirm that the last " + confirmed.size()
                                 + " moved messages have left it, so it may still have copies of them");
-            } else if (obstacles.isEmpty()) {
-                next();
+            } else if (failureReasons.isEmpty()) {
+                startNextBatch();
             } else {
-                end(MoveView.FAILED, obstacles.get(0));
+                finish(MoveView.FAILED, failureReasons.get(0));
             }
         });
     }
 
     /** A failure of the stage or of the step ends this move, and harms nothing else on the executor. */
-    private <T> void after(CompletionStage<T> stage, Consumer<T> step) {
+    private <T> void whenDone(CompletionStage<T> stage, Consumer<T> step) {
         stage.thenAcceptAsync(step, executor)
                 .whenCompleteAsync(
-                        (nothing, fault) -> {
-                            if (fault != null && destinations.isDeleted(source)) {
-                                end(MoveView.DONE, SOURCE_DELETED);
-                            } else if (fault != null) {
-                                Throwable cause = Objects.requireNonNullElse(fault.getCause(), fault);
+                        (ignored, error) -> {
+                            if (error != null && resolver.isDeleted(source)) {
+                                finish(MoveView.DONE, SOURCE_DELETED);
+                            } else if (error != null) {
+                                Throwable cause = Objects.requireNonNullElse(error.getCause(), error);
                                 if (!(cause instanceof QueueUnavailableException)) {
                                     LOG.error("moving messages from queue {} failed", source.name(), cause);
                                 }
-                                end(MoveView.FAILED, String.valueOf(cause.getMessage()));
+                                finish(MoveView.FAILED, String.valueOf(cause.getMessage()));
                             }
                         },
                         executor);
     }
 
-    private void end(String state, @Nullable String reason) {
+    private void finish(String state, @Nullable String reason) {
         confirms.close();
         memory.close();
-        taker.close(() -> {
-            tally.show(state, reason);
+        moveSource.close(() -> {
+            counters.updateView(state, reason);
             LOG.info(
                     "move {} from queue {} has ended after {} messages: {}",
                     view().id(),

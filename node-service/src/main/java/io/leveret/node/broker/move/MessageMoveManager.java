@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The moves that this node runs, and the last ones that have ended. They are only in memory. Any thread but an event
- * loop. Bound: {@link #RUNNING_MAX} and {@link #KNOWN_MAX}.
+ * loop. Bound: {@link #MAX_RUNNING_MOVES} and {@link #MAX_TRACKED_MOVES}.
  */
 public final class MessageMoveManager {
-    private static final int RUNNING_MAX = 8;
-    private static final int KNOWN_MAX = 100;
+    private static final int MAX_RUNNING_MOVES = 8;
+    private static final int MAX_TRACKED_MOVES = 100;
 
     private final NodeName node;
     private final Definitions definitions;
@@ -44,56 +44,57 @@ public final class MessageMoveManager {
     /**
      * Starts a move. The caller has checked the request and the user's permissions.
      *
-     * @param ready how many messages are ready in the source
+     * @param readyCount how many messages are ready in the source
      * @param loop best that of the source's leader, because each message is asked for singly
-     * @param refusal asked before each round: why the author may not go on; null if the author may
+     * @param permissionCheck asked before each round: why the author may not go on; null if the author may
      * @throws BrokerException when this queue has a running move, or this node has too many
      */
     public synchronized MoveView start(
             VirtualHost vhost,
             QueueHandle source,
             MoveRequest request,
-            long ready,
+            long readyCount,
             SerialExecutor loop,
-            Supplier<@Nullable String> refusal) {
+            Supplier<@Nullable String> permissionCheck) {
         List<MessageMove> running =
-                moves.stream().filter(each -> !each.view().hasEnded()).toList();
-        if (running.stream().anyMatch(each -> each.isFrom(source.name()))) {
-            throw refusal("messages of queue " + source.name() + " are already being moved");
+                moves.stream().filter(move -> !move.view().hasEnded()).toList();
+        if (running.stream().anyMatch(move -> move.hasSource(source.name()))) {
+            throw resourceLocked("messages of queue " + source.name() + " are already being moved");
         }
-        if (running.size() == RUNNING_MAX) {
-            throw refusal("node " + node + " is at its limit of " + RUNNING_MAX + " concurrent moves");
+        if (running.size() == MAX_RUNNING_MOVES) {
+            throw resourceLocked("node " + node + " is at its limit of " + MAX_RUNNING_MOVES + " concurrent moves");
         }
-        if (moves.size() == KNOWN_MAX) {
-            moves.stream().filter(each -> each.view().hasEnded()).findFirst().ifPresent(moves::remove);
+        if (moves.size() == MAX_TRACKED_MOVES) {
+            moves.stream().filter(move -> move.view().hasEnded()).findFirst().ifPresent(moves::remove);
         }
         MessageMove move = new MessageMove(
                 source,
                 new DestinationResolver(vhost, source.name(), request, definitions, clock),
-                vhosts.confirms(loop, false),
+                vhosts.newPublisher(loop, false),
                 pool.share(MessagePool.Use.JOBS),
-                new MoveCounters(vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), ready),
-                refusal);
+                new MoveCounters(
+                        vhost.generateName("move"), node.value(), request, clock.currentTimeMillis(), readyCount),
+                permissionCheck);
         moves.add(move);
         move.start();
         return move.view();
     }
 
-    private static BrokerException refusal(String reason) {
+    private static BrokerException resourceLocked(String reason) {
         return new BrokerException(
                 BrokerException.Kind.RESOURCE_LOCKED, reason + ". Wait for a move to finish, or cancel it");
     }
 
     /** The moves from a queue, the oldest first. */
-    public synchronized List<MoveView> from(QueueName queue) {
+    public synchronized List<MoveView> movesFrom(QueueName queue) {
         return moves.stream()
-                .filter(each -> each.isFrom(queue))
+                .filter(move -> move.hasSource(queue))
                 .map(MessageMove::view)
                 .toList();
     }
 
     /** Lets the running move from a queue end soon, if there is one. */
     public synchronized void cancel(QueueName queue) {
-        moves.stream().filter(each -> each.isFrom(queue)).forEach(MessageMove::cancel);
+        moves.stream().filter(move -> move.hasSource(queue)).forEach(MessageMove::cancel);
     }
 }

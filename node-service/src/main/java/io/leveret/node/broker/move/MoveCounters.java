@@ -11,57 +11,58 @@ import org.jspecify.annotations.Nullable;
 /** The figures of a move. Its executor writes them, and any thread reads the last {@link #view}. */
 final class MoveCounters {
     /** Headers name the queues, so there may be as many as messages. Further ones are counted together. */
-    private static final int LINES_MAX = 50;
+    private static final int MAX_KEYS = 50;
 
     private final String id;
     private final String node;
     private final MoveRequest request;
     private final long startedAtMillis;
-    private final long ready;
+    private final long initialReadyCount;
     private final long total;
-    private final Map<String, Long> destinations = new TreeMap<>();
-    private final Map<String, Long> kept = new TreeMap<>();
-    private long moved;
+    private final Map<String, Long> movedByQueue = new TreeMap<>();
+    private final Map<String, Long> skippedByReason = new TreeMap<>();
+    private long movedCount;
     private volatile MoveView view;
 
-    /** @param ready the messages that are ready at the start */
-    MoveCounters(String id, String node, MoveRequest request, long startedAtMillis, long ready) {
+    /** @param initialReadyCount the messages that are ready at the start */
+    MoveCounters(String id, String node, MoveRequest request, long startedAtMillis, long initialReadyCount) {
         this.id = id;
         this.node = node;
         this.request = request;
         this.startedAtMillis = startedAtMillis;
-        this.ready = ready;
+        this.initialReadyCount = initialReadyCount;
         Integer count = request.count();
-        this.total = count == null ? ready : Math.min(count, ready);
-        show(MoveView.RUNNING, null);
+        this.total = count == null ? initialReadyCount : Math.min(count, initialReadyCount);
+        updateView(MoveView.RUNNING, null);
     }
 
     /** How many messages may still be taken. No more are taken than were ready, so a move ends although its queue refills. */
-    long left() {
-        long staying = kept.values().stream().mapToLong(Long::longValue).sum();
-        return Math.min(total - moved, ready - moved - staying);
+    long remaining() {
+        long skippedCount =
+                skippedByReason.values().stream().mapToLong(Long::longValue).sum();
+        return Math.min(total - movedCount, initialReadyCount - movedCount - skippedCount);
     }
 
-    void moved(List<QueueHandle> queues) {
-        moved++;
-        queues.forEach(each -> count(destinations, each.name().value()));
+    void recordMoved(List<QueueHandle> queues) {
+        movedCount++;
+        queues.forEach(handle -> increment(movedByQueue, handle.name().value()));
     }
 
-    void kept(String reason) {
-        count(kept, reason);
+    void recordSkipped(String reason) {
+        increment(skippedByReason, reason);
     }
 
     /** A new leader delivers the kept messages again, and they must not count twice. */
-    void forgetKept() {
-        kept.clear();
+    void resetSkipped() {
+        skippedByReason.clear();
     }
 
-    private static void count(Map<String, Long> lines, String line) {
-        lines.merge(lines.size() < LINES_MAX || lines.containsKey(line) ? line : "(others)", 1L, Long::sum);
+    private static void increment(Map<String, Long> counts, String key) {
+        counts.merge(counts.size() < MAX_KEYS || counts.containsKey(key) ? key : "(others)", 1L, Long::sum);
     }
 
     /** Makes the present figures visible. */
-    void show(String state, @Nullable String reason) {
+    void updateView(String state, @Nullable String reason) {
         view = new MoveView(
                 id,
                 node,
@@ -70,9 +71,9 @@ final class MoveCounters {
                 state,
                 reason,
                 total,
-                moved,
-                new TreeMap<>(destinations),
-                new TreeMap<>(kept));
+                movedCount,
+                new TreeMap<>(movedByQueue),
+                new TreeMap<>(skippedByReason));
     }
 
     MoveView view() {

@@ -20,76 +20,77 @@ import java.util.concurrent.CompletionStage;
  * overtake it. Owned by the executor of its publisher.
  */
 final class MoveSender {
-    private final DestinationResolver destinations;
+    private final DestinationResolver resolver;
     private final ConfirmAggregator confirms;
 
     /** The queues that get nothing more, with the reason. */
-    private final Map<QueueHandle, String> closed = new HashMap<>();
+    private final Map<QueueHandle, String> excludedQueues = new HashMap<>();
 
     /** The queues of this round that have a length limit. */
-    private final Map<QueueHandle, FillLevel> limited = new HashMap<>();
+    private final Map<QueueHandle, FillLevel> fillLevels = new HashMap<>();
 
-    MoveSender(DestinationResolver destinations, ConfirmAggregator confirms) {
-        this.destinations = destinations;
+    MoveSender(DestinationResolver resolver, ConfirmAggregator confirms) {
+        this.resolver = resolver;
         this.confirms = confirms;
     }
 
-    /** @param way without an obstacle only if all its queues have confirmed the message */
-    record SendResult(Delivery delivery, MoveRoute way) {}
+    /** @param route without an obstacle only if all its queues have confirmed the message */
+    record SendResult(Delivery delivery, MoveRoute route) {}
 
     private record FillLevel(QueueSettings settings, long messages, long bytes) {
-        FillLevel with(Message message) {
+        FillLevel plus(Message message) {
             return new FillLevel(settings, messages + 1, bytes + message.body().length);
         }
 
-        boolean isAllowed() {
+        boolean isWithinLimits() {
             return settings.allows(messages, bytes);
         }
     }
 
     /** Completes when every message has its answers. */
-    CompletionStage<List<SendResult>> send(List<Delivery> round) {
-        List<MoveRoute> ways;
+    CompletionStage<List<SendResult>> send(List<Delivery> batch) {
+        List<MoveRoute> routes;
         try {
-            ways = round.stream().map(each -> destinations.of(each.message())).toList();
+            routes = batch.stream()
+                    .map(delivery -> resolver.resolve(delivery.message()))
+                    .toList();
         } catch (StaleDefinitionsException e) {
             // A failure only means that the wait goes on.
-            return destinations
-                    .path()
+            return resolver.publishPath()
                     .whenCurrent()
-                    .handle((current, failure) -> round)
+                    .handle((current, failure) -> batch)
                     .thenComposeAsync(this::send, confirms.executor());
         }
-        limited.clear();
-        return all(ways.stream()
-                        .flatMap(way -> way.queues().stream())
+        fillLevels.clear();
+        return allAsList(routes.stream()
+                        .flatMap(route -> route.queues().stream())
                         .distinct()
-                        .map(this::measure)
+                        .map(this::fetchFillLevel)
                         .toList())
                 .thenComposeAsync(
-                        measured -> {
-                            List<CompletableFuture<SendResult>> answers = new ArrayList<>();
-                            for (int i = 0; i < round.size(); i++) {
-                                answers.add(publish(round.get(i), ways.get(i)));
+                        ignored -> {
+                            List<CompletableFuture<SendResult>> results = new ArrayList<>();
+                            for (int i = 0; i < batch.size(); i++) {
+                                results.add(publish(batch.get(i), routes.get(i)));
                             }
-                            return all(answers);
+                            return allAsList(results);
                         },
                         confirms.executor());
     }
 
     /** A full queue may confirm a message and drop another one for it. So the room is measured before. */
-    private CompletableFuture<QueueHandle> measure(QueueHandle queue) {
-        QueueSettings settings = destinations.settings(queue.name());
-        if (closed.containsKey(queue) || settings.allows(QueueSettings.UNLIMITED, QueueSettings.UNLIMITED)) {
+    private CompletableFuture<QueueHandle> fetchFillLevel(QueueHandle queue) {
+        QueueSettings settings = resolver.settings(queue.name());
+        if (excludedQueues.containsKey(queue) || settings.allows(QueueSettings.UNLIMITED, QueueSettings.UNLIMITED)) {
             return CompletableFuture.completedFuture(queue);
         }
         return queue.statistics()
                 .thenApplyAsync(
-                        figures -> {
-                            if (figures == null) {
-                                close(queue, "did not report its length");
+                        stats -> {
+                            if (stats == null) {
+                                exclude(queue, "did not report its length");
                             } else {
-                                limited.put(queue, new FillLevel(settings, figures.ready(), figures.readyBytes()));
+                                fillLevels.put(queue, new FillLevel(settings, stats.ready(), stats.readyBytes()));
                             }
                             return queue;
                         },
@@ -97,45 +98,50 @@ final class MoveSender {
                 .toCompletableFuture();
     }
 
-    private CompletableFuture<SendResult> publish(Delivery delivery, MoveRoute way) {
-        Message message = way.message();
-        for (QueueHandle each : way.queues()) {
-            FillLevel filling = limited.get(each);
-            if (filling != null && !filling.with(message).isAllowed()) {
-                close(each, "is full");
+    private CompletableFuture<SendResult> publish(Delivery delivery, MoveRoute route) {
+        Message message = route.message();
+        for (QueueHandle handle : route.queues()) {
+            FillLevel fillLevel = fillLevels.get(handle);
+            if (fillLevel != null && !fillLevel.plus(message).isWithinLimits()) {
+                exclude(handle, "is full");
             }
-            String obstacle = closed.get(each);
-            if (obstacle != null) {
-                return CompletableFuture.completedFuture(new SendResult(delivery, MoveRoute.none(message, obstacle)));
+            String failureReason = excludedQueues.get(handle);
+            if (failureReason != null) {
+                return CompletableFuture.completedFuture(
+                        new SendResult(delivery, MoveRoute.failed(message, failureReason)));
             }
         }
-        for (QueueHandle each : way.queues()) {
-            limited.computeIfPresent(each, (same, filling) -> filling.with(message));
+        for (QueueHandle handle : route.queues()) {
+            fillLevels.computeIfPresent(handle, (key, fillLevel) -> fillLevel.plus(message));
         }
-        CompletableFuture<List<QueueHandle>> answer = new CompletableFuture<>();
+        CompletableFuture<List<QueueHandle>> response = new CompletableFuture<>();
         confirms.publish(
-                destinations.path(),
-                new RoutedMessage(message, way.queues()),
+                resolver.publishPath(),
+                new RoutedMessage(message, route.queues()),
                 delivery.isRedelivered(),
-                answer::complete);
-        return answer.thenApply(refusing -> new SendResult(delivery, answered(way, refusing)));
+                response::complete);
+        return response.thenApply(nackedBy -> new SendResult(delivery, applyConfirms(route, nackedBy)));
     }
 
-    private MoveRoute answered(MoveRoute way, List<QueueHandle> refusing) {
-        if (!refusing.isEmpty()) {
-            return MoveRoute.none(
-                    way.message(),
-                    close(refusing.get(0), "did not confirm: it is full, or has no leader, or too few mirrors"));
+    private MoveRoute applyConfirms(MoveRoute route, List<QueueHandle> nackedBy) {
+        if (!nackedBy.isEmpty()) {
+            return MoveRoute.failed(
+                    route.message(),
+                    exclude(nackedBy.get(0), "did not confirm: it is full, or has no leader, or too few mirrors"));
         }
-        return destinations.isIntact(way) ? way : MoveRoute.none(way.message(), "the destination was deleted");
+        return resolver.allQueuesExist(route)
+                ? route
+                : MoveRoute.failed(route.message(), "the destination was deleted");
     }
 
-    private String close(QueueHandle queue, String why) {
-        return closed.computeIfAbsent(queue, same -> "queue '" + queue.name().value() + "' " + why);
+    private String exclude(QueueHandle queue, String reason) {
+        return excludedQueues.computeIfAbsent(
+                queue, key -> "queue '" + queue.name().value() + "' " + reason);
     }
 
-    private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> stages) {
+    private static <T> CompletableFuture<List<T>> allAsList(List<CompletableFuture<T>> stages) {
         return CompletableFuture.allOf(stages.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> stages.stream().map(CompletableFuture::join).toList());
+                .thenApply(
+                        ignored -> stages.stream().map(CompletableFuture::join).toList());
     }
 }

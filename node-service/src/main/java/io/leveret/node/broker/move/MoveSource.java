@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MoveSource implements Subscriber {
     /** A round waits for two commits, which so many messages share. */
-    private static final int ROUND_MESSAGES_MAX = 1_000;
+    private static final int MAX_BATCH_MESSAGES = 1_000;
 
     /** Lets the loop serve its sockets while many messages are given back. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -39,11 +39,11 @@ final class MoveSource implements Subscriber {
     private final SerialExecutor executor;
     private final MessagePool.Share memory;
     private final BitSet unacked = new BitSet();
-    private final List<Delivery> round = new ArrayList<>();
-    private CompletableFuture<Boolean> roundEnd = new CompletableFuture<>();
+    private final List<Delivery> batch = new ArrayList<>();
+    private CompletableFuture<Boolean> batchComplete = new CompletableFuture<>();
     private @Nullable Subscription subscription;
     /** Stands for the size of the next delivery, which the queue does not tell. */
-    private int lastBytes = MessagePool.SMALL_BYTES + 1;
+    private int lastMessageBytes = MessagePool.SMALL_BYTES + 1;
 
     private boolean isLeaderGone;
 
@@ -57,7 +57,8 @@ final class MoveSource implements Subscriber {
     record Delivery(int number, Message message, boolean isRedelivered) {}
 
     CompletionStage<?> open() {
-        return queue.subscribe(this, OPTIONS).thenAcceptAsync(opened -> subscription = opened, executor);
+        return queue.subscribe(this, OPTIONS)
+                .thenAcceptAsync(newSubscription -> subscription = newSubscription, executor);
     }
 
     private Subscription subscription() {
@@ -69,92 +70,95 @@ final class MoveSource implements Subscriber {
         return isLeaderGone;
     }
 
-    boolean hasRoom() {
-        return memory.fits(lastBytes);
+    boolean hasCapacity() {
+        return memory.fits(lastMessageBytes);
     }
 
     /** The next round, of so many messages at most. It is empty when no message is ready. */
-    CompletionStage<List<Delivery>> take(long wanted) {
-        roundEnd = new CompletableFuture<>();
+    CompletionStage<List<Delivery>> fetchBatch(long maxMessages) {
+        batchComplete = new CompletableFuture<>();
 
-        get(Math.min(wanted, ROUND_MESSAGES_MAX));
-        return roundEnd.thenApply(ended -> {
-            List<Delivery> taken = List.copyOf(round);
-            round.clear();
-            return taken;
+        fetchNext(Math.min(maxMessages, MAX_BATCH_MESSAGES));
+        return batchComplete.thenApply(ignored -> {
+            List<Delivery> fetched = List.copyOf(batch);
+            batch.clear();
+            return fetched;
         });
     }
 
-    private void get(long wanted) {
+    private void fetchNext(long maxMessages) {
         queue.get(subscription())
                 .whenCompleteAsync(
-                        (left, fault) -> {
-                            if (fault != null && !isLeaderGone) {
-                                roundEnd.completeExceptionally(fault);
-                            } else if (isLeaderGone || left <= 0 || round.size() >= wanted || !hasRoom()) {
-                                endRound();
-                            } else if (!roundEnd.isDone()) {
-                                get(wanted);
+                        (remaining, error) -> {
+                            if (error != null && !isLeaderGone) {
+                                batchComplete.completeExceptionally(error);
+                            } else if (isLeaderGone
+                                    || remaining <= 0
+                                    || batch.size() >= maxMessages
+                                    || !hasCapacity()) {
+                                completeBatch();
+                            } else if (!batchComplete.isDone()) {
+                                fetchNext(maxMessages);
                             }
                         },
                         executor);
     }
 
     /** Ends the round with the messages that it has, also if the leader does not answer. */
-    void endRound() {
-        roundEnd.complete(true);
+    void completeBatch() {
+        batchComplete.complete(true);
     }
 
     /** Acks deliveries. @return their ids, by which a later leader knows them, too */
     IdRangeSet ack(List<Delivery> deliveries) {
         IdRangeSetBuilder ids = new IdRangeSetBuilder();
-        for (Delivery each : deliveries) {
-            subscription().identified(each.number, each.number, ids);
-            subscription().settle(each.number, each.number, Subscription.Settlement.ACK);
-            unacked.clear(each.number);
+        for (Delivery delivery : deliveries) {
+            subscription().collectMessageIds(delivery.number, delivery.number, ids);
+            subscription().settle(delivery.number, delivery.number, Subscription.Settlement.ACK);
+            unacked.clear(delivery.number);
         }
         return ids.build();
     }
 
     /** Returns the unacked messages to their places. They are not marked, and no delivery limit counts the return. */
-    void close(Runnable closed) {
-        round.clear();
+    void close(Runnable onClosed) {
+        batch.clear();
         if (subscription == null) {
-            closed.run();
+            onClosed.run();
         } else {
             subscription.cancel();
-            giveBack(unacked.nextSetBit(0), closed);
+            returnUnacked(unacked.nextSetBit(0), onClosed);
         }
     }
 
-    private void giveBack(int first, Runnable closed) {
+    private void returnUnacked(int first, Runnable onClosed) {
         if (first < 0) {
             subscription().close();
             subscription = null;
-            closed.run();
+            onClosed.run();
             return;
         }
-        int end = first + ROUND_MESSAGES_MAX;
-        unacked.get(first, end).stream().forEach(offset -> subscription().giveBack((long) first + offset));
-        executor.schedule(() -> giveBack(unacked.nextSetBit(end), closed), PAUSE_NANOS);
+        int end = first + MAX_BATCH_MESSAGES;
+        unacked.get(first, end).stream().forEach(offset -> subscription().returnUndelivered((long) first + offset));
+        executor.schedule(() -> returnUnacked(unacked.nextSetBit(end), onClosed), PAUSE_NANOS);
     }
 
     @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
         Delivery delivery = new Delivery(Math.toIntExact(number), message, isRedelivered);
         unacked.set(delivery.number);
-        round.add(delivery);
-        lastBytes = message.memoryBytes();
-        memory.take(lastBytes);
+        batch.add(delivery);
+        lastMessageBytes = message.memoryBytes();
+        memory.forceAcquire(lastMessageBytes);
     }
 
     @Override
-    public void cancelled(CancelReason reason) {
+    public void onCancelled(CancelReason reason) {
         isLeaderGone = true;
     }
 
     @Override
-    public boolean wantsIds() {
+    public boolean needsMessageIds() {
         return true;
     }
 

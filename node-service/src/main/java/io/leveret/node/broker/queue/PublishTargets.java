@@ -8,21 +8,21 @@ import java.util.Set;
  * existed at a time.
  */
 public final class PublishTargets {
-    private static final int SWEPT_AT_MIN = 16;
+    private static final int MIN_PRUNE_THRESHOLD = 16;
 
     private final Set<QueueHandle> queues = new HashSet<>();
-    private int sweptAt = SWEPT_AT_MIN;
+    private int pruneThreshold = MIN_PRUNE_THRESHOLD;
 
     public void add(QueueHandle queue) {
-        if (queues.add(queue) && queues.size() >= sweptAt) {
+        if (queues.add(queue) && queues.size() >= pruneThreshold) {
             queues.removeIf(QueueHandle::isDeleted);
-            sweptAt = Math.max(SWEPT_AT_MIN, 2 * queues.size());
+            pruneThreshold = Math.max(MIN_PRUNE_THRESHOLD, 2 * queues.size());
         }
     }
 
     /** Tells the queues that the publisher has closed, and forgets them. */
     public void close(Publisher publisher) {
-        queues.forEach(each -> each.publisherClosed(publisher));
+        queues.forEach(handle -> handle.onPublisherClosed(publisher));
         queues.clear();
     }
 }

@@ -19,7 +19,7 @@ public interface Publisher {
      * Whether somebody else publishes again what this publisher leaves unanswered when it closes. A queue without a leader
      * then drops such messages. It would otherwise get them later than the copies, and without a mark.
      */
-    default boolean isContinuedByOthers() {
+    default boolean isResentByOthers() {
         return false;
     }
 
@@ -33,5 +33,5 @@ public interface Publisher {
      * @param isConfirmed true when the queue holds the message as a confirm promises, or was deleted; false when it
      *     refused the message or could not promise within the publish deadline
      */
-    void answered(long number, boolean isConfirmed);
+    void onPublishResult(long number, boolean isConfirmed);
 }

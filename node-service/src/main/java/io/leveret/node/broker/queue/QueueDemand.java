@@ -5,6 +5,6 @@ package io.leveret.node.broker.queue;
  * what others leave, and messages that are fetched for them would be fetched back.
  *
  * @param ready messages that wait for a consumer
- * @param hasRoom whether a consumer could take a message now
+ * @param hasCapacity whether a consumer could take a message now
  */
-public record QueueDemand(long ready, int consumers, boolean hasRoom) {}
+public record QueueDemand(long ready, int consumers, boolean hasCapacity) {}

@@ -30,7 +30,7 @@ public interface QueueHandle {
      * Publishes a message that the queue may have delivered already. It is marked as redelivered. So is a dead letter after
      * a refusal, and what another broker has delivered to a bridge for the second time.
      */
-    void publishAgain(Publisher publisher, long number, Message message);
+    void publishRedelivered(Publisher publisher, long number, Message message);
 
     /**
      * Acks messages of a transaction by their ids, whichever node leads now. One answer follows, as to a publish. It is
@@ -44,9 +44,9 @@ public interface QueueHandle {
 
     /**
      * The channel closed. Its publishes are still answered and take memory until then. They are dropped if the publisher
-     * {@link Publisher#isContinuedByOthers() is continued by others}.
+     * {@link Publisher#isResentByOthers() is continued by others}.
      */
-    void publisherClosed(Publisher publisher);
+    void onPublisherClosed(Publisher publisher);
 
     /**
      * Dead letters of this publisher have left their source for good: no copy of them comes again. Called on the
@@ -54,7 +54,7 @@ public interface QueueHandle {
      *
      * @param floor all older dead letters have left, too
      */
-    void deadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters);
+    void onDeadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters);
 
     /**
      * Opens a subscription; deliveries may come before the stage completes. Fails with {@link
@@ -68,17 +68,17 @@ public interface QueueHandle {
      *
      * @return messages left ready, or -1 when the queue was empty
      */
-    CompletionStage<Long> get(Subscription passive);
+    CompletionStage<Long> get(Subscription subscription);
 
     CompletionStage<QueueCounts> counts();
 
     /**
      * Whether consumers wait for messages. Does not count as use of the queue.
      *
-     * @param whenConsumersLeave runs once on the queue's executor when the last of the consumers that count has left,
+     * @param onConsumersGone runs once on the queue's executor when the last of the consumers that count has left,
      *     but only if this node leads the queue
      */
-    CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave);
+    CompletionStage<QueueDemand> demand(Runnable onConsumersGone);
 
     /** Removes the ready messages. @return how many */
     CompletionStage<Long> purge();

@@ -9,30 +9,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a queue from its arguments and policies, as its leader needs them.
  *
- * @param lengthMax ready messages, or {@link #UNLIMITED}
- * @param lengthBytesMax bytes of their bodies, or {@link #UNLIMITED}
+ * @param maxLength ready messages, or {@link #UNLIMITED}
+ * @param maxLengthBytes bytes of their bodies, or {@link #UNLIMITED}
  * @param isSingleActive one consumer at a time gets deliveries: the one that came first
- * @param priorityMax priorities above count as this; 0: messages have none
+ * @param maxPriority priorities above count as this; 0: messages have none
  * @param messageTtlMillis how long a message may wait, or {@link #UNLIMITED}
  * @param expiresMillis how long the queue may be unused, or {@link #UNLIMITED}
- * @param isDeadLettering whether there is a dead-letter exchange
+ * @param hasDeadLetterExchange whether there is a dead-letter exchange
  * @param isAtLeastOnce whether a message stays in the queue until all dead-letter targets have it
- * @param returnsMax how often a message may come back from consumers, or {@link #UNLIMITED}; {@link #NOT_COUNTED} for
+ * @param deliveryLimit how often a message may come back from consumers, or {@link #UNLIMITED}; {@link #NOT_COUNTED} for
  *     classic queues
- * @param isForDelays whether each message leaves when its delay is over, also from the middle of the queue
+ * @param isDelayQueue whether each message leaves when its delay is over, also from the middle of the queue
  */
 public record QueueSettings(
-        long lengthMax,
-        long lengthBytesMax,
+        long maxLength,
+        long maxLengthBytes,
         Overflow overflow,
         boolean isSingleActive,
-        int priorityMax,
+        int maxPriority,
         long messageTtlMillis,
         long expiresMillis,
-        boolean isDeadLettering,
+        boolean hasDeadLetterExchange,
         boolean isAtLeastOnce,
-        long returnsMax,
-        boolean isForDelays) {
+        long deliveryLimit,
+        boolean isDelayQueue) {
     /** There is no limit. */
     public static final long UNLIMITED = Long.MAX_VALUE;
     /** Nobody asks how often messages come back. */
@@ -41,7 +41,7 @@ public record QueueSettings(
     public static final QueueSettings NONE = of(Map.of(), Map.of());
 
     /** The highest valid priority. */
-    public static final int PRIORITY_MAX = 255;
+    public static final int MAX_PRIORITY = 255;
 
     /** What happens to publishes when the queue is full. */
     public enum Overflow {
@@ -55,7 +55,7 @@ public record QueueSettings(
      * The settings from a queue's arguments (x-…) and the merged definition of its policies. {@link PolicyPrecedence} decides between them. All values were validated when they were declared.
      */
     public static QueueSettings of(QueueDefinition queue, Map<String, Object> policy) {
-        return of(queue.arguments(), policy, DelayQueue.isOne(queue));
+        return of(queue.arguments(), policy, DelayQueue.isDelayQueue(queue));
     }
 
     /** The same for an ordinary queue with these arguments. */
@@ -63,8 +63,8 @@ public record QueueSettings(
         return of(arguments, policy, false);
     }
 
-    private static QueueSettings of(Map<String, Object> arguments, Map<String, Object> policy, boolean isForDelays) {
-        boolean isDeadLettering =
+    private static QueueSettings of(Map<String, Object> arguments, Map<String, Object> policy, boolean isDelayQueue) {
+        boolean hasDeadLetterExchange =
                 arguments.containsKey("x-dead-letter-exchange") || policy.containsKey("dead-letter-exchange");
         Object strategy = PolicyPrecedence.value("dead-letter-strategy", arguments, policy);
         Object overflow = PolicyPrecedence.value("overflow", arguments, policy);
@@ -73,30 +73,30 @@ public record QueueSettings(
                 limit("max-length-bytes", arguments, policy),
                 overflowOf(overflow),
                 Boolean.TRUE.equals(arguments.get("x-single-active-consumer")),
-                (int) Math.min(PRIORITY_MAX, number(arguments.get("x-max-priority"), 0)),
+                (int) Math.min(MAX_PRIORITY, longOrDefault(arguments.get("x-max-priority"), 0)),
                 limit("message-ttl", arguments, policy),
                 limit("expires", arguments, policy),
-                isDeadLettering,
-                isDeadLettering && "at-least-once".equals(strategy),
+                hasDeadLetterExchange,
+                hasDeadLetterExchange && "at-least-once".equals(strategy),
                 "quorum".equals(arguments.get("x-queue-type"))
                         ? limit("delivery-limit", arguments, policy)
                         : NOT_COUNTED,
-                isForDelays);
+                isDelayQueue);
     }
 
-    private static Overflow overflowOf(@Nullable Object word) {
-        if ("reject-publish".equals(word)) {
+    private static Overflow overflowOf(@Nullable Object value) {
+        if ("reject-publish".equals(value)) {
             return Overflow.REJECT_PUBLISH;
         }
-        return "reject-publish-dlx".equals(word) ? Overflow.REJECT_PUBLISH_DLX : Overflow.DROP_HEAD;
+        return "reject-publish-dlx".equals(value) ? Overflow.REJECT_PUBLISH_DLX : Overflow.DROP_HEAD;
     }
 
     private static long limit(String key, Map<String, Object> arguments, Map<String, Object> policy) {
-        return number(PolicyPrecedence.value(key, arguments, policy), UNLIMITED);
+        return longOrDefault(PolicyPrecedence.value(key, arguments, policy), UNLIMITED);
     }
 
-    private static long number(@Nullable Object value, long otherwise) {
-        return value instanceof Number ? ((Number) value).longValue() : otherwise;
+    private static long longOrDefault(@Nullable Object value, long defaultValue) {
+        return value instanceof Number ? ((Number) value).longValue() : defaultValue;
     }
 
     /** The same settings for a queue of any length. */
@@ -106,17 +106,17 @@ public record QueueSettings(
                 UNLIMITED,
                 overflow,
                 isSingleActive,
-                priorityMax,
+                maxPriority,
                 messageTtlMillis,
                 expiresMillis,
-                isDeadLettering,
+                hasDeadLetterExchange,
                 isAtLeastOnce,
-                returnsMax,
-                isForDelays);
+                deliveryLimit,
+                isDelayQueue);
     }
 
     /** Whether so many ready messages, with bodies of so many bytes, are within the limits. */
     public boolean allows(long messages, long bytes) {
-        return messages <= lengthMax && bytes <= lengthBytesMax;
+        return messages <= maxLength && bytes <= maxLengthBytes;
     }
 }

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Figures of one queue, read by its owner at one moment. Counters grow from the start of the leadership.
  *
- * @param deadLettering messages that have left for the dead-letter exchange and wait for its queues to take them; they
+ * @param pendingDeadLetters messages that have left for the dead-letter exchange and wait for its queues to take them; they
  *     count as unacked
  * @param headTimestamp the timestamp property of the oldest message, as its publisher set it; null when it has none, or
  *     its properties are not in memory
- * @param isServed whether no message waits for a consumer: no message is ready, or a consumer could take one now
+ * @param consumersKeepUp whether no message waits for a consumer: no message is ready, or a consumer could take one now
  */
 public record QueueStatistics(
         long ready,
@@ -20,18 +20,18 @@ public record QueueStatistics(
         long messagesInMemory,
         long bytesInMemory,
         long persistentMessages,
-        long deadLettering,
+        long pendingDeadLetters,
         long persistentBytes,
         long published,
         long delivered,
         long deliveredNoAck,
-        long got,
-        long gotNoAck,
+        long gets,
+        long getsNoAck,
         long acked,
         long redelivered,
         long idleSinceMillis,
         @Nullable Long headTimestamp,
-        boolean isServed,
+        boolean consumersKeepUp,
         List<ConsumerStatistics> consumers) {
 
     /** One consumer of a queue. */

@@ -21,17 +21,17 @@ public interface Subscriber {
     void deliver(long number, Message message, boolean isRedelivered);
 
     /**
-     * Whether {@link #identified} is called before each delivery. Asked once, when the leader opens the subscription.
+     * Whether {@link #onMessageId} is called before each delivery. Asked once, when the leader opens the subscription.
      */
-    default boolean wantsIds() {
+    default boolean needsMessageIds() {
         return false;
     }
 
     /** Sets the message id of a delivery, which may come before or after this call. */
-    default void identified(long number, long epoch, long index) {}
+    default void onMessageId(long number, long epoch, long index) {}
 
     /** The queue has ended the subscription. No further delivery follows. */
-    void cancelled(CancelReason reason);
+    void onCancelled(CancelReason reason);
 
     /** Why a queue ends a subscription. */
     enum CancelReason {

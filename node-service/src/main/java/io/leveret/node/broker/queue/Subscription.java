@@ -14,7 +14,7 @@ public interface Subscription {
     void settle(long from, long to, Settlement settlement);
 
     /** Returns a delivery that the client never saw: the message keeps its place and is not marked redelivered. */
-    void giveBack(long number);
+    void returnUndelivered(long number);
 
     /**
      * Asks for the message id of each delivery, so that acks still count after a change of the leader
@@ -22,22 +22,22 @@ public interface Subscription {
      *
      * @return completes when all deliveries that came before are known, or can never be
      */
-    CompletionStage<Void> identify();
+    CompletionStage<Void> requestMessageIds();
 
     /**
      * Adds the ids of the unsettled deliveries from..to (inclusive, numbers of this subscription).
      *
      * @return how many of them are known
      */
-    int identified(long from, long to, IdRangeSetBuilder ids);
+    int collectMessageIds(long from, long to, IdRangeSetBuilder ids);
 
     /**
      * Limits the unsettled deliveries, beside the prefetch of the options. A far queue would otherwise send thousands of
      * messages before it hears {@link #pause}.
      *
-     * @param unsettledMax 0: no limit
+     * @param maxUnsettled 0: no limit
      */
-    void limit(int unsettledMax);
+    void setMaxUnsettled(int maxUnsettled);
 
     /** Stops deliveries until {@link #resume}. Those in flight still arrive. */
     void pause();

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class ConfirmAggregator implements Publisher {
     private final SerialExecutor executor;
     private final MessagePool pool;
-    private final boolean isContinuedByOthers;
+    private final boolean isResentByOthers;
     private final @Nullable DeadLetterSource source;
-    private final Map<Long, InFlightCopy> unanswered = new HashMap<>();
-    private final PublishTargets used = new PublishTargets();
+    private final Map<Long, InFlightCopy> inFlight = new HashMap<>();
+    private final PublishTargets targets = new PublishTargets();
     private final ArrayDeque<PendingPublish> waiting = new ArrayDeque<>(0);
     /** Created for the first fanout, because every queue leader has a publisher for dead letters. */
     private @Nullable PublishMemory memory;
@@ -40,16 +40,16 @@ public final class ConfirmAggregator implements Publisher {
     private long lastNumber;
     private long lastStalledNumber;
     /** The copy that last failed to move. It is retried first, so that each stalled queue does not cause a scan. */
-    private long unmovedNumber;
+    private long firstUnmovedNumber;
 
     private boolean isSending;
     private boolean isClosing;
 
     ConfirmAggregator(
-            SerialExecutor executor, MessagePool pool, boolean isContinuedByOthers, @Nullable DeadLetterSource source) {
+            SerialExecutor executor, MessagePool pool, boolean isResentByOthers, @Nullable DeadLetterSource source) {
         this.executor = executor;
         this.pool = pool;
-        this.isContinuedByOthers = isContinuedByOthers;
+        this.isResentByOthers = isResentByOthers;
         this.source = source;
     }
 
@@ -65,24 +65,25 @@ public final class ConfirmAggregator implements Publisher {
         }
     }
 
-    private record PendingPublish(PublishPath path, RoutedMessage routed, boolean isRepeated, Outcome outcome) {}
+    private record PendingPublish(PublishPath path, RoutedMessage routed, boolean isRedelivered, Outcome outcome) {}
 
     private static final class Outcome {
-        private final Consumer<List<QueueHandle>> whenAnswered;
-        private final List<QueueHandle> refusing = new ArrayList<>();
-        private int left;
+        private final Consumer<List<QueueHandle>> onComplete;
+        private final List<QueueHandle> nackedBy = new ArrayList<>();
+        private int pendingResponses;
         private @Nullable Charge charge;
 
-        Outcome(int left, Consumer<List<QueueHandle>> whenAnswered) {
-            this.left = left;
-            this.whenAnswered = whenAnswered;
+        Outcome(int pendingResponses, Consumer<List<QueueHandle>> onComplete) {
+            this.pendingResponses = pendingResponses;
+            this.onComplete = onComplete;
         }
     }
 
-    /** @param whenAnswered gets the refusing queues, now or later */
+    /** @param onComplete gets the refusing queues, now or later */
     public void publish(
-            PublishPath path, RoutedMessage routed, boolean isRepeated, Consumer<List<QueueHandle>> whenAnswered) {
-        waiting.add(new PendingPublish(path, routed, isRepeated, new Outcome(routed.receivers(), whenAnswered)));
+            PublishPath path, RoutedMessage routed, boolean isRedelivered, Consumer<List<QueueHandle>> onComplete) {
+        waiting.add(
+                new PendingPublish(path, routed, isRedelivered, new Outcome(routed.destinationCount(), onComplete)));
         sendWaiting();
     }
 
@@ -101,13 +102,13 @@ public final class ConfirmAggregator implements Publisher {
         }
         if (isClosing && waiting.isEmpty()) {
             isClosing = false;
-            used.close(this);
+            targets.close(this);
         }
     }
 
     /** After false, {@link #sendWaiting} runs again when the copies are reserved, or a queue responds. */
     private boolean tryReserve(RoutedMessage routed) {
-        if (routed.receivers() <= 1) {
+        if (routed.destinationCount() <= 1) {
             return true;
         } else if (reservation == null) {
             if (memory().isStalledLimitReached() && routed.isStalled()) {
@@ -115,7 +116,7 @@ public final class ConfirmAggregator implements Publisher {
             }
             reservation = memory().reserveCopies(PublishMemory.copyCost(routed));
             if (reservation != null) {
-                reservation.thenRun(executor.contained(this::sendWaiting));
+                reservation.thenRun(executor.withErrorHandling(this::sendWaiting));
             }
         } else if (reservation.isDone()) {
             reservation = null;
@@ -132,54 +133,55 @@ public final class ConfirmAggregator implements Publisher {
 
     private void send(PendingPublish next) {
         Outcome outcome = next.outcome;
-        if (next.routed.receivers() > 1) {
+        if (next.routed.destinationCount() > 1) {
             outcome.charge = memory().charge(0, next.routed, true, next.routed.isStalled());
         }
-        next.path.send(this, (queue, message) -> expect(outcome, queue), next.routed, next.isRepeated);
-        if (next.routed.receivers() == 0) {
-            outcome.whenAnswered.accept(List.of());
+        next.path.send(this, (queue, message) -> registerCopy(outcome, queue), next.routed, next.isRedelivered);
+        if (next.routed.destinationCount() == 0) {
+            outcome.onComplete.accept(List.of());
         }
     }
 
     /** Publishes the messages of one request, and closes. Any thread. @return how many were refused */
     public CompletionStage<Integer> publishAndClose(
-            PublishPath path, List<RoutedMessage> messages, boolean isRepeated) {
-        CompletionStage<Integer> refused = CompletableFuture.completedFuture(0);
-        for (RoutedMessage each : messages) {
-            CompletableFuture<List<QueueHandle>> answer = new CompletableFuture<>();
-            executor.execute(() -> publish(path, each, isRepeated, answer::complete));
-            refused = refused.thenCombine(answer, (count, refusing) -> refusing.isEmpty() ? count : count + 1);
+            PublishPath path, List<RoutedMessage> messages, boolean isRedelivered) {
+        CompletionStage<Integer> refusedCount = CompletableFuture.completedFuture(0);
+        for (RoutedMessage message : messages) {
+            CompletableFuture<List<QueueHandle>> result = new CompletableFuture<>();
+            executor.execute(() -> publish(path, message, isRedelivered, result::complete));
+            refusedCount =
+                    refusedCount.thenCombine(result, (count, nackedBy) -> nackedBy.isEmpty() ? count : count + 1);
         }
-        return refused.whenCompleteAsync((count, fault) -> close(), executor);
+        return refusedCount.whenCompleteAsync((count, error) -> close(), executor);
     }
 
     /** Acks messages by their ids. @return whether they have left the queue for good */
     public CompletionStage<Boolean> settle(QueueHandle queue, IdRangeSet ids) {
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        queue.settle(this, expect(new Outcome(1, refusing -> answer.complete(refusing.isEmpty())), queue), ids);
-        return answer;
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        queue.settle(this, registerCopy(new Outcome(1, nackedBy -> result.complete(nackedBy.isEmpty())), queue), ids);
+        return result;
     }
 
-    private long expect(Outcome outcome, @Nullable QueueHandle queue) {
+    private long registerCopy(Outcome outcome, @Nullable QueueHandle queue) {
         if (queue != null) {
-            used.add(queue);
+            targets.add(queue);
         }
-        unanswered.put(++lastNumber, new InFlightCopy(outcome, queue));
+        inFlight.put(++lastNumber, new InFlightCopy(outcome, queue));
         return lastNumber;
     }
 
     @Override
-    public void answered(long number, boolean isConfirmed) {
-        InFlightCopy copy = unanswered.remove(number);
+    public void onPublishResult(long number, boolean isConfirmed) {
+        InFlightCopy copy = inFlight.remove(number);
         if (copy == null) {
             return;
         }
         if (!isConfirmed && copy.queue != null) {
-            copy.outcome.refusing.add(copy.queue);
+            copy.outcome.nackedBy.add(copy.queue);
         }
         copy.releaseMemory();
-        if (--copy.outcome.left == 0) {
-            copy.outcome.whenAnswered.accept(copy.outcome.refusing);
+        if (--copy.outcome.pendingResponses == 0) {
+            copy.outcome.onComplete.accept(copy.outcome.nackedBy);
         }
         if (reservation == null) {
             sendWaiting();
@@ -188,13 +190,15 @@ public final class ConfirmAggregator implements Publisher {
 
     @Override
     public void onQueueStalled() {
-        InFlightCopy unmoved = unanswered.get(unmovedNumber);
-        if (memory == null || lastStalledNumber == lastNumber || (unmoved != null && !unmoved.moveToStalled())) {
+        InFlightCopy unmovedCopy = inFlight.get(firstUnmovedNumber);
+        if (memory == null
+                || lastStalledNumber == lastNumber
+                || (unmovedCopy != null && !unmovedCopy.moveToStalled())) {
             return;
         }
-        for (Map.Entry<Long, InFlightCopy> each : unanswered.entrySet()) {
-            if (!each.getValue().moveToStalled()) {
-                unmovedNumber = each.getKey();
+        for (Map.Entry<Long, InFlightCopy> entry : inFlight.entrySet()) {
+            if (!entry.getValue().moveToStalled()) {
+                firstUnmovedNumber = entry.getKey();
                 return;
             }
         }
@@ -206,9 +210,9 @@ public final class ConfirmAggregator implements Publisher {
      * ignores outstanding responses.
      */
     public void close() {
-        if (isContinuedByOthers) {
-            unanswered.values().forEach(InFlightCopy::releaseMemory);
-            unanswered.clear();
+        if (isResentByOthers) {
+            inFlight.values().forEach(InFlightCopy::releaseMemory);
+            inFlight.clear();
             waiting.clear();
             if (reservation != null) {
                 reservation.cancel(false);
@@ -228,8 +232,8 @@ public final class ConfirmAggregator implements Publisher {
     }
 
     @Override
-    public boolean isContinuedByOthers() {
-        return isContinuedByOthers;
+    public boolean isResentByOthers() {
+        return isResentByOthers;
     }
 
     @Override

@@ -20,61 +20,61 @@ public final class DeadLetterConverter {
     public record RequeueTarget(String queue, Message message) {}
 
     /** The message as a rejection sends it to the dead-letter exchange; null if the queue has none. */
-    public static @Nullable Message rejected(
+    public static @Nullable Message asRejected(
             Message message, QueueDefinition queue, EffectivePolicy policy, long nowMillis) {
         DeadLetterTarget target = DeadLetterTarget.of(queue, policy);
         return target == null
                 ? null
-                : DeathHeaders.dead(message, queue.name(), QueueEvent.Reason.REJECTED, target, nowMillis)
+                : DeathHeaders.toDeadLetter(message, queue.name(), QueueEvent.Reason.REJECTED, target, nowMillis)
                         .message();
     }
 
     /** The message as if it was rejected in a queue whose dead letters go to the destination. */
-    public static Message rejectedTo(String destination, Message message, QueueName queue, long nowMillis) {
+    public static Message asRejectedTo(String destination, Message message, QueueName queue, long nowMillis) {
         DeadLetterTarget target = new DeadLetterTarget("", destination, true, false);
-        return DeathHeaders.dead(message, queue, QueueEvent.Reason.REJECTED, target, nowMillis)
+        return DeathHeaders.toDeadLetter(message, queue, QueueEvent.Reason.REJECTED, target, nowMillis)
                 .message();
     }
 
     /**
      * Undoes the last death in another queue. The headers stay, so that consumers can count the attempts.
      *
-     * @param holder the queue that has the dead letter now
+     * @param currentQueue the queue that has the dead letter now
      * @return null if {@code x-death} names no other queue
      */
-    public static @Nullable RequeueTarget revived(Message dead, QueueName holder) {
-        for (Object each : entries(dead)) {
+    public static @Nullable RequeueTarget findRequeueTarget(Message deadLetter, QueueName currentQueue) {
+        for (Object each : deathEntries(deadLetter)) {
             if (each instanceof Map<?, ?> death) {
-                String queue = name(death.get("queue"), holder.value());
-                if (!queue.isEmpty() && !queue.equals(holder.value())) {
+                String queue = nameOrDefault(death.get("queue"), currentQueue.value());
+                if (!queue.isEmpty() && !queue.equals(currentQueue.value())) {
                     Object key =
                             death.get("routing-keys") instanceof List<?> keys && !keys.isEmpty() ? keys.get(0) : null;
                     return new RequeueTarget(
                             queue,
                             new Message(
-                                    name(death.get("exchange"), ""),
-                                    name(key, queue),
-                                    dead.header(),
-                                    dead.body(),
-                                    dead.isPersistent()));
+                                    nameOrDefault(death.get("exchange"), ""),
+                                    nameOrDefault(key, queue),
+                                    deadLetter.header(),
+                                    deadLetter.body(),
+                                    deadLetter.isPersistent()));
                 }
             }
         }
         return null;
     }
 
-    private static List<?> entries(Message dead) {
+    private static List<?> deathEntries(Message deadLetter) {
         try {
-            return MessageProperties.of(dead).headers().get(DeathHeaders.X_DEATH) instanceof List<?> all
-                    ? all
+            return MessageProperties.of(deadLetter).headers().get(DeathHeaders.X_DEATH) instanceof List<?> list
+                    ? list
                     : List.of();
-        } catch (FieldTableException unreadable) {
+        } catch (FieldTableException e) {
             return List.of();
         }
     }
 
     /** A publisher may write anything into the header. */
-    private static String name(@Nullable Object value, String otherwise) {
-        return value instanceof String text && ShortString.fits(text) ? text : otherwise;
+    private static String nameOrDefault(@Nullable Object value, String defaultName) {
+        return value instanceof String text && ShortString.fits(text) ? text : defaultName;
     }
 }

@@ -47,13 +47,13 @@ import org.slf4j.LoggerFactory;
 final class DeadLetterPublisher implements DeadLetterSink {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterPublisher.class);
     /** Delay before a refused dead letter is published again. It doubles with each attempt, up to the longest. */
-    private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long MIN_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(16);
+    private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(16);
     /** The delay before targets are told that dead letters have left their source. Until then they remember them. */
-    private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long NOTIFY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final int TELL_LETTERS = 256;
+    private static final int NOTIFY_BATCH_SIZE = 256;
 
     private final Services services;
     private final QueueName queue;
@@ -61,29 +61,29 @@ final class DeadLetterPublisher implements DeadLetterSink {
     private final SerialExecutor executor;
     private final ConfirmAggregator confirms;
     /** The targets of each dead letter that has not left its source for good. */
-    private final Map<MessageId, List<QueueHandle>> receivers = new HashMap<>();
+    private final Map<MessageId, List<QueueHandle>> targetsById = new HashMap<>();
     /** For each target: dead letters that have left their source, and of which the target was not told yet. */
-    private final Map<QueueHandle, IdRangeSetBuilder> untold = new LinkedHashMap<>();
+    private final Map<QueueHandle, IdRangeSetBuilder> pendingNotifications = new LinkedHashMap<>();
 
     /**
      * Dead letters that found no queue, until this node has caught up with the cluster. Bounded like those in flight.
      */
-    private final List<InFlightDeadLetter> unsure = new ArrayList<>();
+    private final List<InFlightDeadLetter> awaitingCatchUp = new ArrayList<>();
 
     /** Dead letters that wait for current definitions. Bounded like those in flight. */
-    private final ArrayDeque<InFlightDeadLetter> stalled = new ArrayDeque<>();
+    private final ArrayDeque<InFlightDeadLetter> awaitingDefinitions = new ArrayDeque<>();
 
-    private boolean isAsking;
+    private boolean isCatchingUp;
     /** Weak, or each idle queue would keep definitions that were deleted since. */
-    private WeakReference<DefinitionsImage> seen = new WeakReference<>(null);
+    private WeakReference<DefinitionsImage> cachedImage = new WeakReference<>(null);
 
     private @Nullable DeadLetterTarget target;
     private MessageId floor = MessageId.ZERO;
-    private int untoldCount;
+    private int pendingNotificationCount;
     private long droppedCount;
-    private boolean isTellPlanned;
+    private boolean isNotifyScheduled;
     private boolean isClosed;
-    private boolean isAsked;
+    private boolean isInDeadLetterCall;
 
     /** The services that the dead-letter publishers of all queues share. */
     record Services(VirtualHosts vhosts, Definitions definitions, PolicyMatcherCache policies, NodeClock clock) {}
@@ -97,15 +97,15 @@ final class DeadLetterPublisher implements DeadLetterSink {
     }
 
     @Override
-    public void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason why, Runnable committed) {
-        isAsked = true;
-        send(new InFlightDeadLetter(id, message, why, committed));
-        isAsked = false;
+    public void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted) {
+        isInDeadLetterCall = true;
+        send(new InFlightDeadLetter(id, message, reason, onCommitted));
+        isInDeadLetterCall = false;
     }
 
     /** Logs at each power of two, so that a flood does not fill the log. */
     @Override
-    public void onRefusedDropped() {
+    public void onRefusedPublishDropped() {
         if (Long.bitCount(++droppedCount) == 1) {
             LOG.warn(
                     "dropped {} dead letters of refused publishes to {} so far: too many are waiting for their targets",
@@ -118,60 +118,68 @@ final class DeadLetterPublisher implements DeadLetterSink {
      * The caller of {@link #deadLetter} expects no answer before it returns. So an immediate answer is handed over as a
      * task.
      */
-    private void done(InFlightDeadLetter deadLetter) {
-        if (isAsked) {
-            executor.execute(deadLetter.committed);
+    private void complete(InFlightDeadLetter deadLetter) {
+        if (isInDeadLetterCall) {
+            executor.execute(deadLetter.onCommitted);
         } else {
-            deadLetter.committed.run();
+            deadLetter.onCommitted.run();
         }
     }
 
     private void send(InFlightDeadLetter deadLetter) {
-        stalled.add(deadLetter);
-        if (stalled.size() == 1) {
-            sendStalled();
+        awaitingDefinitions.add(deadLetter);
+        if (awaitingDefinitions.size() == 1) {
+            sendWaiting();
         }
     }
 
     /** Sends the waiting dead letters in order, for as long as this node may route. */
-    private void sendStalled() {
-        for (InFlightDeadLetter next = stalled.peek(); next != null && !isClosed; next = stalled.peek()) {
+    private void sendWaiting() {
+        for (InFlightDeadLetter next = awaitingDefinitions.peek();
+                next != null && !isClosed;
+                next = awaitingDefinitions.peek()) {
             try {
                 route(next);
             } catch (StaleDefinitionsException e) {
                 // A failure only means that the wait goes on.
                 services.definitions()
                         .whenCurrent()
-                        .whenComplete((current, failure) -> executor.execute(this::sendStalled));
+                        .whenComplete((ignored, failure) -> executor.execute(this::sendWaiting));
                 return;
             }
-            stalled.poll();
+            awaitingDefinitions.poll();
         }
     }
 
     private void route(InFlightDeadLetter deadLetter) {
-        DeadLetterTarget to = target();
+        DeadLetterTarget currentTarget = target();
         VirtualHost vhost = services.vhosts().find(queue.vhost());
-        if (to == null || vhost == null) {
-            done(deadLetter);
+        if (currentTarget == null || vhost == null) {
+            complete(deadLetter);
             return;
         }
-        DeathHeaders.DeadLetter dead = DeathHeaders.dead(
-                deadLetter.message, queue, deadLetter.why, to, services.clock().currentTimeMillis());
-        PublishPath path = vhost.path(PublishSource.DEAD_LETTER);
-        RoutedMessage route = route(path, dead.message());
-        List<QueueHandle> queues = withoutCircles(dead, deadLetter.why, route.queues());
+        DeathHeaders.DeadLetter converted = DeathHeaders.toDeadLetter(
+                deadLetter.message,
+                queue,
+                deadLetter.reason,
+                currentTarget,
+                services.clock().currentTimeMillis());
+        PublishPath path = vhost.publishPath(PublishSource.DEAD_LETTER);
+        RoutedMessage routed = route(path, converted.message());
+        List<QueueHandle> queues = withoutCycles(converted, deadLetter.reason, routed.queues());
         if (!queues.isEmpty()) {
-            publish(path, deadLetter, route.message(), queues);
-        } else if (route.queues().isEmpty() && !deadLetter.isSure) {
-            unsure.add(deadLetter);
-            if (!isAsking) {
-                ask(vhost);
+            publish(path, deadLetter, routed.message(), queues);
+        } else if (routed.queues().isEmpty() && !deadLetter.isCaughtUp) {
+            awaitingCatchUp.add(deadLetter);
+            if (!isCatchingUp) {
+                catchUpAndRetry(vhost);
             }
-        } else if (to.isAtLeastOnce() && deadLetter.id != null && route.queues().isEmpty()) {
-            hold(deadLetter);
+        } else if (currentTarget.isAtLeastOnce()
+                && deadLetter.id != null
+                && routed.queues().isEmpty()) {
+            scheduleRetry(deadLetter);
         } else {
-            done(deadLetter);
+            complete(deadLetter);
         }
     }
 
@@ -179,81 +187,83 @@ final class DeadLetterPublisher implements DeadLetterSink {
      * Catches up with the cluster once before a dead letter is given up, because another node may just have declared
      * the exchange, the queue or the binding. One request serves all dead letters that wait.
      */
-    private void ask(VirtualHost vhost) {
-        isAsking = true;
-        List<InFlightDeadLetter> asked = List.copyOf(unsure);
-        unsure.clear();
-        vhost.upToDate()
-                .whenComplete((nothing, failure) -> executor.execute(() -> {
-                    isAsking = false;
+    private void catchUpAndRetry(VirtualHost vhost) {
+        isCatchingUp = true;
+        List<InFlightDeadLetter> batch = List.copyOf(awaitingCatchUp);
+        awaitingCatchUp.clear();
+        vhost.catchUp()
+                .whenComplete((ignored, failure) -> executor.execute(() -> {
+                    isCatchingUp = false;
                     if (isClosed) {
                         return;
                     }
-                    for (InFlightDeadLetter each : asked) {
+                    for (InFlightDeadLetter letter : batch) {
                         // A read that failed proves nothing, so it is repeated.
-                        each.isSure = failure == null;
-                        if (each.isSure) {
-                            send(each);
+                        letter.isCaughtUp = failure == null;
+                        if (letter.isCaughtUp) {
+                            send(letter);
                         } else {
-                            hold(each);
+                            scheduleRetry(letter);
                         }
                     }
-                    if (!unsure.isEmpty() && !isAsking) {
-                        ask(vhost);
+                    if (!awaitingCatchUp.isEmpty() && !isCatchingUp) {
+                        catchUpAndRetry(vhost);
                     }
                 }));
     }
 
-    private RoutedMessage route(PublishPath path, Message dead) {
+    private RoutedMessage route(PublishPath path, Message converted) {
         try {
-            return path.admit(dead);
+            return path.admit(converted);
         } catch (BrokerException e) {
             LOG.debug("a dead letter of {} has no exchange: {}", queue, e.getMessage());
-            return new RoutedMessage(dead, List.of());
+            return new RoutedMessage(converted, List.of());
         }
     }
 
-    private List<QueueHandle> withoutCircles(
-            DeathHeaders.DeadLetter dead, QueueEvent.Reason why, List<QueueHandle> queues) {
-        List<String> circles = DeathHeaders.circles(
-                dead, why, queues.stream().map(each -> each.name().value()).toList());
-        return circles.isEmpty()
+    private List<QueueHandle> withoutCycles(
+            DeathHeaders.DeadLetter converted, QueueEvent.Reason reason, List<QueueHandle> queues) {
+        List<String> cyclicQueues = DeathHeaders.findCycles(
+                converted,
+                reason,
+                queues.stream().map(handle -> handle.name().value()).toList());
+        return cyclicQueues.isEmpty()
                 ? queues
                 : queues.stream()
-                        .filter(each -> !circles.contains(each.name().value()))
+                        .filter(handle -> !cyclicQueues.contains(handle.name().value()))
                         .toList();
     }
 
-    private void publish(PublishPath path, InFlightDeadLetter deadLetter, Message dead, List<QueueHandle> queues) {
-        Message named = dead;
+    private void publish(PublishPath path, InFlightDeadLetter deadLetter, Message converted, List<QueueHandle> queues) {
+        Message message = converted;
         if (deadLetter.id != null) {
-            receivers.put(deadLetter.id, queues);
-            named = dead.withOrigin(PublishId.ofDeadLetter(source.incarnation(), deadLetter.id));
+            targetsById.put(deadLetter.id, queues);
+            message = converted.withOrigin(PublishId.ofDeadLetter(source.incarnation(), deadLetter.id));
         }
         boolean isResent = deadLetter.wasSent;
         deadLetter.wasSent = true;
         confirms.publish(
                 path,
-                new RoutedMessage(named, queues),
+                new RoutedMessage(message, queues),
                 isResent,
-                refusing -> answered(deadLetter, !refusing.isEmpty()));
+                nackedBy -> onPublishResult(deadLetter, !nackedBy.isEmpty()));
     }
 
-    private void answered(InFlightDeadLetter deadLetter, boolean isRefused) {
+    private void onPublishResult(InFlightDeadLetter deadLetter, boolean isRefused) {
         if (isClosed) {
             return;
         }
-        DeadLetterTarget to = target();
-        if (isRefused && deadLetter.id != null && to != null && to.isAtLeastOnce()) {
-            hold(deadLetter);
+        DeadLetterTarget currentTarget = target();
+        if (isRefused && deadLetter.id != null && currentTarget != null && currentTarget.isAtLeastOnce()) {
+            scheduleRetry(deadLetter);
         } else {
-            done(deadLetter);
+            complete(deadLetter);
         }
     }
 
-    private void hold(InFlightDeadLetter deadLetter) {
-        long delay = Math.min(RETRY_NANOS_MAX, RETRY_NANOS_MIN << Math.min(deadLetter.tries, 16));
-        if (deadLetter.tries++ == 0) {
+    private void scheduleRetry(InFlightDeadLetter deadLetter) {
+        long delay = Math.min(MAX_RETRY_NANOS, MIN_RETRY_NANOS << Math.min(deadLetter.attempts, 16));
+        if (deadLetter.attempts++ == 0) {
             LOG.info("no queue accepts a dead letter of {}; retrying later", queue);
         }
         executor.schedule(
@@ -267,12 +277,12 @@ final class DeadLetterPublisher implements DeadLetterSink {
 
     private @Nullable DeadLetterTarget target() {
         DefinitionsImage image = services.definitions().image();
-        if (!seen.refersTo(image)) {
+        if (!cachedImage.refersTo(image)) {
             QueueDefinition definition = image.queue(queue);
             target = definition == null
                     ? null
                     : DeadLetterTarget.of(definition, services.policies().forQueue(image, definition));
-            seen = new WeakReference<>(image);
+            cachedImage = new WeakReference<>(image);
         }
         return target;
     }
@@ -280,50 +290,52 @@ final class DeadLetterPublisher implements DeadLetterSink {
     // Dead letters that have left their source for good.
 
     @Override
-    public void settled(IdRangeSet deadLetters, MessageId lowest) {
-        floor = lowest;
-        for (int run = 0; run < deadLetters.runCount(); run++) {
-            for (long index = deadLetters.firstIndex(run); index <= deadLetters.lastIndex(run); index++) {
-                settled(new MessageId(deadLetters.epoch(run), index));
+    public void onSettled(IdRangeSet deadLetters, MessageId newFloor) {
+        floor = newFloor;
+        for (int range = 0; range < deadLetters.rangeCount(); range++) {
+            for (long index = deadLetters.firstIndex(range); index <= deadLetters.lastIndex(range); index++) {
+                settled(new MessageId(deadLetters.epoch(range), index));
             }
         }
-        if (untoldCount >= TELL_LETTERS) {
-            tell();
-        } else if (untoldCount > 0 && !isTellPlanned) {
-            isTellPlanned = true;
+        if (pendingNotificationCount >= NOTIFY_BATCH_SIZE) {
+            notifyTargets();
+        } else if (pendingNotificationCount > 0 && !isNotifyScheduled) {
+            isNotifyScheduled = true;
             executor.schedule(
                     () -> {
-                        isTellPlanned = false;
-                        tell();
+                        isNotifyScheduled = false;
+                        notifyTargets();
                     },
-                    TELL_NANOS);
+                    NOTIFY_DELAY_NANOS);
         }
     }
 
     private void settled(MessageId deadLetter) {
-        List<QueueHandle> queues = receivers.remove(deadLetter);
+        List<QueueHandle> queues = targetsById.remove(deadLetter);
         if (queues != null) {
-            for (QueueHandle each : queues) {
-                untold.computeIfAbsent(each, none -> new IdRangeSetBuilder())
+            for (QueueHandle handle : queues) {
+                pendingNotifications
+                        .computeIfAbsent(handle, key -> new IdRangeSetBuilder())
                         .add(deadLetter.epoch(), deadLetter.index());
-                untoldCount++;
+                pendingNotificationCount++;
             }
         }
     }
 
-    private void tell() {
+    private void notifyTargets() {
         if (!isClosed) {
-            untold.forEach((handle, deadLetters) -> handle.deadLettersSettled(confirms, floor, deadLetters.build()));
+            pendingNotifications.forEach(
+                    (handle, deadLetters) -> handle.onDeadLettersSettled(confirms, floor, deadLetters.build()));
         }
-        untold.clear();
-        untoldCount = 0;
+        pendingNotifications.clear();
+        pendingNotificationCount = 0;
     }
 
     @Override
     public void close() {
         isClosed = true;
-        receivers.clear();
-        untold.clear();
+        targetsById.clear();
+        pendingNotifications.clear();
         confirms.close();
     }
 
@@ -331,17 +343,17 @@ final class DeadLetterPublisher implements DeadLetterSink {
     private static final class InFlightDeadLetter {
         private final @Nullable MessageId id;
         private final Message message;
-        private final QueueEvent.Reason why;
-        private final Runnable committed;
-        private int tries;
+        private final QueueEvent.Reason reason;
+        private final Runnable onCommitted;
+        private int attempts;
         private boolean wasSent;
-        private boolean isSure;
+        private boolean isCaughtUp;
 
-        InFlightDeadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason why, Runnable committed) {
+        InFlightDeadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted) {
             this.id = id;
             this.message = message;
-            this.why = why;
-            this.committed = committed;
+            this.reason = reason;
+            this.onCommitted = onCommitted;
         }
     }
 }

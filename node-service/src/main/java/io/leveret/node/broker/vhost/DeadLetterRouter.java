@@ -24,7 +24,7 @@ public final class DeadLetterRouter {
      * Makes the sink for the dead letters of one queue during one leadership. All its methods run on the queue's
      * executor.
      */
-    public DeadLetterSink sinkOf(QueueName queue, DeadLetterSource source, SerialExecutor executor) {
+    public DeadLetterSink createSink(QueueName queue, DeadLetterSource source, SerialExecutor executor) {
         return new DeadLetterPublisher(services, queue, source, executor);
     }
 }

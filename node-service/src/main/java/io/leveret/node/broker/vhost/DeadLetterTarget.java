@@ -19,23 +19,23 @@ import org.jspecify.annotations.Nullable;
 public record DeadLetterTarget(String exchange, @Nullable String routingKey, boolean isAtLeastOnce, boolean isDelay) {
     /** The target for a queue; null if it has no dead-letter exchange. */
     public static @Nullable DeadLetterTarget of(QueueDefinition queue, EffectivePolicy policy) {
-        String exchange = text(queue, policy, PolicyKeys.DEAD_LETTER_EXCHANGE);
+        String exchange = stringSetting(queue, policy, PolicyKeys.DEAD_LETTER_EXCHANGE);
         // A policy for all queues must not turn the copies for a passive cluster into dead letters.
         return exchange == null || queue.kind() == QueueKind.STANDBY
                 ? null
                 : new DeadLetterTarget(
                         exchange,
-                        possible(text(queue, policy, PolicyKeys.DEAD_LETTER_ROUTING_KEY)),
-                        "at-least-once".equals(text(queue, policy, PolicyKeys.DEAD_LETTER_STRATEGY)),
-                        DelayQueue.isOne(queue));
+                        validKeyOrNull(stringSetting(queue, policy, PolicyKeys.DEAD_LETTER_ROUTING_KEY)),
+                        "at-least-once".equals(stringSetting(queue, policy, PolicyKeys.DEAD_LETTER_STRATEGY)),
+                        DelayQueue.isDelayQueue(queue));
     }
 
     /** The name, or null if it is missing or too long for a frame. */
-    private static @Nullable String possible(@Nullable String key) {
+    private static @Nullable String validKeyOrNull(@Nullable String key) {
         return key == null || ShortString.fits(key) ? key : null;
     }
 
-    private static @Nullable String text(QueueDefinition queue, EffectivePolicy policy, String key) {
+    private static @Nullable String stringSetting(QueueDefinition queue, EffectivePolicy policy, String key) {
         return PolicyPrecedence.value(key, queue.arguments(), policy.definition()) instanceof String text ? text : null;
     }
 }

@@ -38,41 +38,42 @@ final class DeathHeaders {
      * One entry of {@code x-death}.
      *
      * @param fields the decoded entry
-     * @param written the value to write: an older entry keeps its bytes
+     * @param encodedValue the value to write: an older entry keeps its bytes
      */
-    record Death(Map<String, @Nullable Object> fields, Object written) {
+    record Death(Map<String, @Nullable Object> fields, Object encodedValue) {
         List<@Nullable Object> queueAndReason() {
             return Arrays.asList(fields.get("queue"), fields.get("reason"));
         }
 
         /** An entry that came with the message and stands for this number of deaths, unless it has a count. */
-        Death counted(long count) {
+        Death withCount(long count) {
             if (count == 1 || fields.containsKey(COUNT)) {
                 return this;
             }
-            Map<String, @Nullable Object> all = new LinkedHashMap<>(fields);
-            all.put(COUNT, count);
-            return new Death(all, ((EncodedValue) written).withFields(Map.of(COUNT, count)));
+            Map<String, @Nullable Object> updatedFields = new LinkedHashMap<>(fields);
+            updatedFields.put(COUNT, count);
+            return new Death(updatedFields, ((EncodedValue) encodedValue).withFields(Map.of(COUNT, count)));
         }
     }
 
     /** The message as it goes to the dead-letter exchange. Other headers keep their bytes. */
-    static DeadLetter dead(Message message, QueueName queue, Reason why, DeadLetterTarget target, long nowMillis) {
+    static DeadLetter toDeadLetter(
+            Message message, QueueName queue, Reason deathReason, DeadLetterTarget target, long nowMillis) {
         if (target.isDelay()) {
-            return new DeadLetter(DelayHeader.over(message, target.exchange()), List.of());
+            return new DeadLetter(DelayHeader.afterDelay(message, target.exchange()), List.of());
         }
         MessageProperties properties = MessageProperties.of(message);
         MessagePropertiesBuilder builder = properties.toBuilder().expiration(null);
-        Map<String, @Nullable Object> headers = readable(properties, builder);
+        Map<String, @Nullable Object> headers = decodeOrDrop(properties, builder);
         Map<String, @Nullable Object> changes = new LinkedHashMap<>();
-        String reason = word(why);
-        List<String> keys = CcHeaders.shownKeys(message.routingKey(), headers);
-        List<Death> deaths = deaths(properties, headers);
-        add(deaths, entry(message, queue.value(), reason, keys, properties.expiration(), nowMillis));
+        String reason = reasonName(deathReason);
+        List<String> keys = CcHeaders.visibleKeys(message.routingKey(), headers);
+        List<Death> deaths = parseDeaths(properties, headers);
+        recordDeath(deaths, newEntry(message, queue.value(), reason, keys, properties.expiration(), nowMillis));
         changes.put("x-last-death-reason", reason);
         changes.put("x-last-death-queue", queue.value());
         changes.put("x-last-death-exchange", message.exchange());
-        changes.put(X_DEATH, deaths.stream().map(Death::written).toList());
+        changes.put(X_DEATH, deaths.stream().map(Death::encodedValue).toList());
         if (!headers.containsKey(X_DEATH)) {
             changes.put("x-first-death-reason", reason);
             changes.put("x-first-death-queue", queue.value());
@@ -81,19 +82,19 @@ final class DeathHeaders {
 
         String key = target.routingKey();
         builder.changeHeaders(key == null ? Set.of() : Set.of(CcHeaders.CC, CcHeaders.BCC), changes);
-        Message dead = new Message(
+        Message deadLetter = new Message(
                 target.exchange(),
                 key == null ? message.routingKey() : key,
                 builder.toBytes(),
                 message.body(),
                 message.isPersistent());
-        return new DeadLetter(dead, deaths);
+        return new DeadLetter(deadLetter, deaths);
     }
 
     /**
      * The channel refuses headers that cannot be decoded. If a message has such headers all the same, they are dropped.
      */
-    private static Map<String, @Nullable Object> readable(
+    private static Map<String, @Nullable Object> decodeOrDrop(
             MessageProperties properties, MessagePropertiesBuilder builder) {
         try {
             return properties.headers();
@@ -109,27 +110,27 @@ final class DeathHeaders {
      *
      * @param queues the queues to which it was routed
      */
-    static List<String> circles(DeadLetter dead, Reason why, List<String> queues) {
-        return word(why).equals(REJECTED)
+    static List<String> findCycles(DeadLetter deadLetter, Reason deathReason, List<String> queues) {
+        return reasonName(deathReason).equals(REJECTED)
                 ? List.of()
                 : queues.stream()
-                        .filter(queue -> isCircle(dead.deaths(), queue))
+                        .filter(queue -> isCycle(deadLetter.deaths(), queue))
                         .toList();
     }
 
-    private static boolean isCircle(List<Death> deaths, String queue) {
-        for (Death each : deaths) {
-            if (REJECTED.equals(each.fields().get("reason"))) {
+    private static boolean isCycle(List<Death> deaths, String queue) {
+        for (Death death : deaths) {
+            if (REJECTED.equals(death.fields().get("reason"))) {
                 return false;
-            } else if (queue.equals(each.fields().get("queue"))) {
+            } else if (queue.equals(death.fields().get("queue"))) {
                 return true;
             }
         }
         return false;
     }
 
-    private static String word(Reason why) {
-        return switch (why) {
+    private static String reasonName(Reason deathReason) {
+        return switch (deathReason) {
             case EXPIRED -> "expired";
             case OVERFLOW -> "maxlen";
             case DELIVERY_LIMIT -> "delivery_limit";
@@ -139,7 +140,7 @@ final class DeathHeaders {
 
     /** The entries that the message already has. Elements that are no tables are skipped. */
     @SuppressWarnings("unchecked") // the keys of decoded tables are strings
-    private static List<Death> deaths(MessageProperties properties, Map<String, @Nullable Object> headers) {
+    private static List<Death> parseDeaths(MessageProperties properties, Map<String, @Nullable Object> headers) {
         List<Death> deaths = new ArrayList<>();
         if (headers.get(X_DEATH) instanceof List<?> list) {
             List<EncodedValue> encoded = properties.headerElements(X_DEATH);
@@ -149,24 +150,24 @@ final class DeathHeaders {
                 }
             }
         }
-        return deaths.size() < 2 ? deaths : joined(deaths);
+        return deaths.size() < 2 ? deaths : mergeDuplicates(deaths);
     }
 
     /** Brokers before RabbitMQ 3.6 wrote an entry for each death. Those of the same queue and reason become one. */
-    private static List<Death> joined(List<Death> deaths) {
+    private static List<Death> mergeDuplicates(List<Death> deaths) {
         Map<List<@Nullable Object>, Long> counts = new HashMap<>();
-        deaths.forEach(each -> counts.merge(each.queueAndReason(), 1L, Long::sum));
-        List<Death> joined = new ArrayList<>();
-        for (Death each : deaths) {
-            Long count = counts.remove(each.queueAndReason());
+        deaths.forEach(death -> counts.merge(death.queueAndReason(), 1L, Long::sum));
+        List<Death> merged = new ArrayList<>();
+        for (Death death : deaths) {
+            Long count = counts.remove(death.queueAndReason());
             if (count != null) {
-                joined.add(each.counted(count));
+                merged.add(death.withCount(count));
             }
         }
-        return joined;
+        return merged;
     }
 
-    private static Map<String, @Nullable Object> entry(
+    private static Map<String, @Nullable Object> newEntry(
             Message message,
             String queue,
             String reason,
@@ -187,15 +188,16 @@ final class DeathHeaders {
     }
 
     /** A further death with the same queue and reason increases the count of its entry, which moves to the front. */
-    private static void add(List<Death> deaths, Map<String, @Nullable Object> entry) {
+    private static void recordDeath(List<Death> deaths, Map<String, @Nullable Object> entry) {
         for (int i = 0; i < deaths.size(); i++) {
-            Map<String, @Nullable Object> known = deaths.get(i).fields();
-            if (Objects.equals(entry.get("queue"), known.get("queue"))
-                    && Objects.equals(entry.get("reason"), known.get("reason"))) {
-                long count = known.get(COUNT) instanceof Number number ? number.longValue() : 1;
+            Map<String, @Nullable Object> existing = deaths.get(i).fields();
+            if (Objects.equals(entry.get("queue"), existing.get("queue"))
+                    && Objects.equals(entry.get("reason"), existing.get("reason"))) {
+                long count = existing.get(COUNT) instanceof Number number ? number.longValue() : 1;
                 // An entry of the same queue and reason came with the message, so it is encoded.
-                EncodedValue grown = ((EncodedValue) deaths.remove(i).written()).withFields(Map.of(COUNT, count + 1));
-                deaths.add(0, new Death(known, grown));
+                EncodedValue incremented =
+                        ((EncodedValue) deaths.remove(i).encodedValue()).withFields(Map.of(COUNT, count + 1));
+                deaths.add(0, new Death(existing, incremented));
                 return;
             }
         }

@@ -18,26 +18,27 @@ public final class DefinitionImportValidator {
      * What is wrong with a queue, as a sentence; empty if it can be created. Arguments of another type of queue are
      * no fault: some versions of RabbitMQ accept them, and clients will declare the queue with them again.
      */
-    public static Optional<String> fault(QueueDefinition queue) {
-        Map<String, Object> own = new HashMap<>(queue.arguments());
-        own.keySet().removeAll(EquivalenceCheck.foreignArguments(queue.isQuorum()));
-        return QueueArguments.fault(new QueueDefinition(queue.name(), queue.isDurable(), false, false, own));
+    public static Optional<String> validate(QueueDefinition queue) {
+        Map<String, Object> applicableArguments = new HashMap<>(queue.arguments());
+        applicableArguments.keySet().removeAll(EquivalenceCheck.inapplicableArguments(queue.isQuorum()));
+        return QueueArguments.validate(
+                new QueueDefinition(queue.name(), queue.isDurable(), false, false, applicableArguments));
     }
 
     /** What is wrong with an exchange, as a sentence; empty if it can be created. */
-    public static Optional<String> fault(ExchangeDefinition exchange) {
+    public static Optional<String> validate(ExchangeDefinition exchange) {
         return Exchange.isKnownType(exchange.type())
-                ? Exchange.fault(exchange)
+                ? Exchange.validate(exchange)
                 : Optional.of("unknown exchange type '" + exchange.type() + "'");
     }
 
     /** What is wrong with a binding from this exchange, as a sentence; empty if it can be added. */
-    public static Optional<String> fault(ExchangeDefinition source, BindingDefinition binding) {
-        return Exchange.bindingFault(source, binding.bindingKey(), binding.arguments());
+    public static Optional<String> validate(ExchangeDefinition source, BindingDefinition binding) {
+        return Exchange.validateBinding(source, binding.bindingKey(), binding.arguments());
     }
 
     /** The type of a plugin that the exchange needs and this broker lacks. Such types begin with "x-". */
-    public static Optional<String> missingType(ExchangeDefinition exchange) {
+    public static Optional<String> unsupportedType(ExchangeDefinition exchange) {
         String type = DelayQueue.isNeededBy(exchange)
                 ? String.valueOf(exchange.arguments().get("x-delayed-type"))
                 : exchange.type();

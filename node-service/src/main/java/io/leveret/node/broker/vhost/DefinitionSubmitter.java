@@ -23,40 +23,40 @@ final class DefinitionSubmitter {
     }
 
     /** The outcome of a change that was not refused; else the stage fails with a {@link BrokerException}. */
-    CompletionStage<Outcome> on(DefinitionChange change) {
+    CompletionStage<Outcome> submit(DefinitionChange change) {
         return definitions
                 .submit(change, author)
                 .thenApply(outcome -> {
                     if (outcome.isRefused()) {
-                        throw refusal(outcome.requireRefusal());
+                        throw toException(outcome.requireRefusal());
                     }
                     return outcome;
                 })
-                .exceptionallyCompose(fault -> failed(asRefusal(fault)));
+                .exceptionallyCompose(error -> failed(translate(error)));
     }
 
     /**
      * Completes a declaration of something that this node already has. The client that created it may still be waiting for the
      * other nodes, so this one must wait too.
      */
-    CompletionStage<Void> unchanged() {
-        return withRefusal(definitions.whenPropagated());
+    CompletionStage<Void> awaitPropagation() {
+        return translateFailure(definitions.whenPropagated());
     }
 
     static CompletionStage<Void> whenCurrent(Definitions definitions) {
-        return withRefusal(definitions.whenCurrent());
+        return translateFailure(definitions.whenCurrent());
     }
 
-    /** The same stage without its result, and with its failure translated by {@link #asRefusal}. */
-    static CompletionStage<Void> withRefusal(CompletionStage<?> stage) {
-        return stage.<Void>thenApply(result -> null).exceptionallyCompose(fault -> failed(asRefusal(fault)));
+    /** The same stage without its result, and with its failure translated by {@link #translate}. */
+    static CompletionStage<Void> translateFailure(CompletionStage<?> stage) {
+        return stage.<Void>thenApply(result -> null).exceptionallyCompose(error -> failed(translate(error)));
     }
 
-    static BrokerException refusal(Outcome.Refusal refusal) {
-        return new BrokerException(kind(refusal.kind()), refusal.reason());
+    static BrokerException toException(Outcome.Refusal refusal) {
+        return new BrokerException(toKind(refusal.kind()), refusal.reason());
     }
 
-    private static Kind kind(RefusalKind kind) {
+    private static Kind toKind(RefusalKind kind) {
         return switch (kind) {
             case NOT_FOUND -> Kind.NOT_FOUND;
             case PRECONDITION_FAILED -> Kind.PRECONDITION_FAILED;
@@ -68,8 +68,8 @@ final class DefinitionSubmitter {
     }
 
     /** Turns an exception that is no bug into the refusal that the client gets. Other exceptions stay as they are. */
-    static Throwable asRefusal(Throwable fault) {
-        Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+    static Throwable translate(Throwable error) {
+        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
         if (cause instanceof QueueUnavailableException) {
             return new BrokerException(Kind.NOT_FOUND, String.valueOf(cause.getMessage()));
         }
@@ -79,8 +79,8 @@ final class DefinitionSubmitter {
         return cause;
     }
 
-    static <T> CompletionStage<T> failed(Throwable fault) {
-        return CompletableFuture.failedFuture(fault);
+    static <T> CompletionStage<T> failed(Throwable error) {
+        return CompletableFuture.failedFuture(error);
     }
 
     static <T> CompletionStage<T> refused(Kind kind, String reason) {

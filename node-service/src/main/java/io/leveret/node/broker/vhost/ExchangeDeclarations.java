@@ -24,21 +24,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Declares, deletes and binds the exchanges of one vhost. Any thread. */
 final class ExchangeDeclarations {
-    private static final String ON_DEFAULT = "operation not permitted on the default exchange";
+    private static final String DEFAULT_EXCHANGE_ERROR = "operation not permitted on the default exchange";
 
     private final Definitions definitions;
     private final QueueDirectory queues;
-    private final DefinitionSubmitter agreement;
+    private final DefinitionSubmitter submitter;
 
-    ExchangeDeclarations(Definitions definitions, QueueDirectory queues, DefinitionSubmitter agreement) {
+    ExchangeDeclarations(Definitions definitions, QueueDirectory queues, DefinitionSubmitter submitter) {
         this.definitions = definitions;
         this.queues = queues;
-        this.agreement = agreement;
+        this.submitter = submitter;
     }
 
-    /** @param ifNew the failure if the exchange does not exist; null if it may be created */
-    CompletionStage<Void> declare(ExchangeDefinition asked, @Nullable RuntimeException ifNew) {
-        ExchangeDefinition exchange = withoutLineBreaks(asked);
+    /** @param errorIfAbsent the failure if the exchange does not exist; null if it may be created */
+    CompletionStage<Void> declare(ExchangeDefinition requested, @Nullable RuntimeException errorIfAbsent) {
+        ExchangeDefinition exchange = withoutLineBreaks(requested);
         if (!Exchange.isKnownType(exchange.type())) {
             // Only after a 503 does a federation link of RabbitMQ declare a fanout exchange instead.
             BrokerException.Kind kind = exchange.type().equals("x-federation-upstream")
@@ -47,104 +47,113 @@ final class ExchangeDeclarations {
             return refused(kind, "unknown exchange type '" + exchange.type() + "'");
         }
         if (exchange.name().value().isEmpty()) {
-            return refused(BrokerException.Kind.ACCESS_REFUSED, ON_DEFAULT);
+            return refused(BrokerException.Kind.ACCESS_REFUSED, DEFAULT_EXCHANGE_ERROR);
         }
         DefinitionsImage image = definitions.currentImage();
         if (image == null) {
-            return DefinitionSubmitter.whenCurrent(definitions).thenCompose(current -> declare(asked, ifNew));
+            return DefinitionSubmitter.whenCurrent(definitions)
+                    .thenCompose(current -> declare(requested, errorIfAbsent));
         }
         Map<String, Object> arguments = exchange.arguments();
-        String alternate = PolicyKeys.ALTERNATE_EXCHANGE;
-        ExchangeDefinition known = image.exchange(exchange.name());
+        String alternateKey = PolicyKeys.ALTERNATE_EXCHANGE;
+        ExchangeDefinition existing = image.exchange(exchange.name());
         // If the exchange exists, the declaration is only compared with it.
-        if (known == null && arguments.containsKey(alternate) && !(arguments.get(alternate) instanceof String)) {
+        if (existing == null
+                && arguments.containsKey(alternateKey)
+                && !(arguments.get(alternateKey) instanceof String)) {
             return refused(
                     BrokerException.Kind.PRECONDITION_FAILED,
-                    "invalid type '" + FieldTableCodec.typeName(arguments.get(alternate)) + "' for arg '" + alternate
-                            + "' in exchange " + exchange.name());
+                    "invalid type '" + FieldTableCodec.typeName(arguments.get(alternateKey)) + "' for arg '"
+                            + alternateKey + "' in exchange " + exchange.name());
         }
-        if (known == null && arguments.get(alternate) instanceof String name && !ShortString.fits(name)) {
+        if (existing == null && arguments.get(alternateKey) instanceof String name && !ShortString.fits(name)) {
             return refused(
                     BrokerException.Kind.PRECONDITION_FAILED,
-                    "invalid arg '" + alternate + "' for exchange " + exchange.name()
+                    "invalid arg '" + alternateKey + "' for exchange " + exchange.name()
                             + ": exchange name is longer than " + ShortString.BYTES_MAX + " bytes");
         }
-        Optional<String> fault = Exchange.fault(exchange);
-        if (known == null && fault.isPresent()) {
-            return refused(BrokerException.Kind.PRECONDITION_FAILED, fault.get());
+        Optional<String> failure = Exchange.validate(exchange);
+        if (existing == null && failure.isPresent()) {
+            return refused(BrokerException.Kind.PRECONDITION_FAILED, failure.get());
         }
-        if (exchange.equals(known)) {
-            return agreement.unchanged();
+        if (exchange.equals(existing)) {
+            return submitter.awaitPropagation();
         }
-        if (ifNew != null) {
-            return compare(exchange, ifNew);
+        if (errorIfAbsent != null) {
+            return declareExisting(exchange, errorIfAbsent);
         }
         return DelayQueue.isNeededBy(exchange)
-                ? withDelayQueue(exchange)
-                : agreement.on(new DefinitionChange.DeclareExchange(exchange)).thenApply(outcome -> null);
+                ? declareWithDelayQueue(exchange)
+                : submitter
+                        .submit(new DefinitionChange.DeclareExchange(exchange))
+                        .thenApply(outcome -> null);
     }
 
     /** First declares the queue, so that the exchange is never without it. */
-    private CompletionStage<Void> withDelayQueue(ExchangeDefinition exchange) {
+    private CompletionStage<Void> declareWithDelayQueue(ExchangeDefinition exchange) {
         QueueDefinition queue = DelayQueue.of(exchange);
-        return agreement
-                .on(new DefinitionChange.DeclareQueue(queue, null))
-                .thenCompose(outcome -> queues.ready(queue.name()))
-                .thenCompose(ready -> agreement.on(new DefinitionChange.DeclareExchange(exchange)))
+        return submitter
+                .submit(new DefinitionChange.DeclareQueue(queue, null))
+                .thenCompose(outcome -> queues.whenReady(queue.name()))
+                .thenCompose(ignored -> submitter.submit(new DefinitionChange.DeclareExchange(exchange)))
                 .<Void>thenApply(outcome -> null)
                 // The deletion is refused if another exchange of this name needs the queue.
-                .exceptionallyCompose(fault -> agreement
-                        .on(new DefinitionChange.DeleteQueue(queue.name()))
+                .exceptionallyCompose(failure -> submitter
+                        .submit(new DefinitionChange.DeleteQueue(queue.name()))
                         .handle((outcome, refusal) -> null)
-                        .thenCompose(nothing -> DefinitionSubmitter.failed(DefinitionSubmitter.asRefusal(fault))));
+                        .thenCompose(ignored -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(failure))));
     }
 
     /** Compares a declaration with the exchange that exists, and never creates one. */
-    private CompletionStage<Void> compare(ExchangeDefinition asked, RuntimeException ifNew) {
-        return inspect(asked.name())
-                .exceptionallyCompose(fault -> DefinitionSubmitter.failed(isNotFound(fault) ? ifNew : fault))
-                .thenCompose(nothing -> {
-                    ExchangeDefinition current = definitions.image().exchange(asked.name());
+    private CompletionStage<Void> declareExisting(ExchangeDefinition requested, RuntimeException errorIfAbsent) {
+        return declarePassive(requested.name())
+                .exceptionallyCompose(
+                        failure -> DefinitionSubmitter.failed(isNotFound(failure) ? errorIfAbsent : failure))
+                .thenCompose(ignored -> {
+                    ExchangeDefinition current = definitions.image().exchange(requested.name());
                     if (current == null) {
-                        return DefinitionSubmitter.failed(ifNew); // deleted since
+                        return DefinitionSubmitter.failed(errorIfAbsent); // deleted since
                     }
-                    String difference = EquivalenceCheck.difference(current, asked);
-                    return difference == null ? done() : refused(BrokerException.Kind.PRECONDITION_FAILED, difference);
+                    String difference = EquivalenceCheck.findDifference(current, requested);
+                    return difference == null
+                            ? completed()
+                            : refused(BrokerException.Kind.PRECONDITION_FAILED, difference);
                 });
     }
 
-    private static ExchangeDefinition withoutLineBreaks(ExchangeDefinition asked) {
-        String name = Names.withoutLineBreaks(asked.name().value());
-        return name.equals(asked.name().value())
-                ? asked
+    private static ExchangeDefinition withoutLineBreaks(ExchangeDefinition requested) {
+        String name = Names.withoutLineBreaks(requested.name().value());
+        return name.equals(requested.name().value())
+                ? requested
                 : new ExchangeDefinition(
-                        new ExchangeName(asked.name().vhost(), name),
-                        asked.type(),
-                        asked.isDurable(),
-                        asked.isAutoDelete(),
-                        asked.isInternal(),
-                        asked.arguments());
+                        new ExchangeName(requested.name().vhost(), name),
+                        requested.type(),
+                        requested.isDurable(),
+                        requested.isAutoDelete(),
+                        requested.isInternal(),
+                        requested.arguments());
     }
 
-    CompletionStage<Void> inspect(ExchangeName name) {
+    CompletionStage<Void> declarePassive(ExchangeName name) {
         if (name.value().isEmpty()) {
-            return refused(BrokerException.Kind.ACCESS_REFUSED, ON_DEFAULT);
+            return refused(BrokerException.Kind.ACCESS_REFUSED, DEFAULT_EXCHANGE_ERROR);
         }
         DefinitionsImage current = definitions.currentImage();
         if (current == null) {
-            return DefinitionSubmitter.whenCurrent(definitions).thenCompose(nothing -> inspect(name));
+            return DefinitionSubmitter.whenCurrent(definitions).thenCompose(ignored -> declarePassive(name));
         }
         if (current.exchange(name) != null) {
-            return agreement.unchanged();
+            return submitter.awaitPropagation();
         }
         return definitions
-                .upToDate()
-                .thenCompose(image -> image.exchange(name) != null ? agreement.unchanged() : noExchange(name))
-                .exceptionallyCompose(fault -> DefinitionSubmitter.failed(DefinitionSubmitter.asRefusal(fault)));
+                .fetchLatest()
+                .thenCompose(
+                        image -> image.exchange(name) != null ? submitter.awaitPropagation() : exchangeNotFound(name))
+                .exceptionallyCompose(failure -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(failure)));
     }
 
     CompletionStage<Void> delete(ExchangeName name, boolean isIfUnused) {
-        return unlessMissing(agreement.on(new DefinitionChange.DeleteExchange(name, isIfUnused)));
+        return ignoreNotFound(submitter.submit(new DefinitionChange.DeleteExchange(name, isIfUnused)));
     }
 
     CompletionStage<Void> bind(BindingDefinition binding) {
@@ -153,53 +162,56 @@ final class ExchangeDeclarations {
             return DefinitionSubmitter.whenCurrent(definitions).thenCompose(current -> bind(binding));
         }
         if (image.hasBinding(binding)) {
-            return agreement.unchanged();
+            return submitter.awaitPropagation();
         }
         ExchangeDefinition source = image.exchange(binding.source());
-        Optional<String> fault = source == null
+        Optional<String> failure = source == null
                 ? Optional.empty()
-                : Exchange.bindingFault(source, binding.bindingKey(), binding.arguments());
-        if (fault.isPresent() && !isOnDefault(binding)) {
-            return refused(BrokerException.Kind.PRECONDITION_FAILED, fault.get());
+                : Exchange.validateBinding(source, binding.bindingKey(), binding.arguments());
+        if (failure.isPresent() && !involvesDefaultExchange(binding)) {
+            return refused(BrokerException.Kind.PRECONDITION_FAILED, failure.get());
         }
-        if (source == null && !isOnDefault(binding)) {
+        if (source == null && !involvesDefaultExchange(binding)) {
             // This node may be behind. After it has caught up, the arguments of the binding can be checked, too.
             return definitions
-                    .upToDate()
-                    .exceptionallyCompose(error -> DefinitionSubmitter.failed(DefinitionSubmitter.asRefusal(error)))
-                    .thenCompose(now ->
-                            now.exchange(binding.source()) == null ? noExchange(binding.source()) : bind(binding));
+                    .fetchLatest()
+                    .exceptionallyCompose(error -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(error)))
+                    .thenCompose(latest -> latest.exchange(binding.source()) == null
+                            ? exchangeNotFound(binding.source())
+                            : bind(binding));
         }
-        return agreement.on(new DefinitionChange.Bind(binding)).thenApply(outcome -> null);
+        return submitter.submit(new DefinitionChange.Bind(binding)).thenApply(outcome -> null);
     }
 
     CompletionStage<Void> unbind(BindingDefinition binding) {
-        return unlessMissing(agreement.on(new DefinitionChange.Unbind(binding)));
+        return ignoreNotFound(submitter.submit(new DefinitionChange.Unbind(binding)));
     }
 
-    private static boolean isOnDefault(BindingDefinition binding) {
+    private static boolean involvesDefaultExchange(BindingDefinition binding) {
         return binding.source().value().isEmpty()
                 || (binding.destination().kind() == Kind.EXCHANGE
                         && binding.destination().name().isEmpty());
     }
 
     /** Deleting something that does not exist succeeds. */
-    private static CompletionStage<Void> unlessMissing(CompletionStage<?> stage) {
-        return stage.<Void>thenApply(outcome -> null).exceptionallyCompose(fault -> {
-            return isNotFound(fault) ? done() : DefinitionSubmitter.failed(DefinitionSubmitter.asRefusal(fault));
+    private static CompletionStage<Void> ignoreNotFound(CompletionStage<?> stage) {
+        return stage.<Void>thenApply(outcome -> null).exceptionallyCompose(failure -> {
+            return isNotFound(failure)
+                    ? completed()
+                    : DefinitionSubmitter.failed(DefinitionSubmitter.translate(failure));
         });
     }
 
-    private static boolean isNotFound(Throwable fault) {
-        return DefinitionSubmitter.asRefusal(fault) instanceof BrokerException refusal
+    private static boolean isNotFound(Throwable failure) {
+        return DefinitionSubmitter.translate(failure) instanceof BrokerException refusal
                 && refusal.kind() == BrokerException.Kind.NOT_FOUND;
     }
 
-    private static CompletionStage<Void> noExchange(ExchangeName name) {
+    private static CompletionStage<Void> exchangeNotFound(ExchangeName name) {
         return refused(BrokerException.Kind.NOT_FOUND, "no exchange " + name);
     }
 
-    private static CompletionStage<Void> done() {
+    private static CompletionStage<Void> completed() {
         return CompletableFuture.completedFuture(null);
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the answer comes late or never. Any thread. Bound: twice as many names as a connection has had queues at a time.
  */
 final class ExclusiveQueues {
-    private static final int SWEPT_AT_MIN = 16;
+    private static final int MIN_PRUNE_THRESHOLD = 16;
 
     private final Definitions definitions;
     private final ConcurrentMap<String, OwnedQueues> byOwner = new ConcurrentHashMap<>();
@@ -28,18 +28,18 @@ final class ExclusiveQueues {
     }
 
     /** Notes a queue that is about to be declared. */
-    void declaring(String owner, QueueName queue, CompletionStage<?> done) {
-        CompletableFuture<Boolean> isDecided = done.handle((result, fault) -> fault == null || isRefusal(fault))
+    void trackDeclaration(String owner, QueueName queue, CompletionStage<?> future) {
+        CompletableFuture<Boolean> isOutcomeKnown = future.handle((result, error) -> error == null || isRefusal(error))
                 .toCompletableFuture();
-        byOwner.compute(owner, (key, known) -> {
-            OwnedQueues owned = known == null ? new OwnedQueues() : known;
-            owned.add(queue, isDecided);
+        byOwner.compute(owner, (key, existing) -> {
+            OwnedQueues owned = existing == null ? new OwnedQueues() : existing;
+            owned.add(queue, isOutcomeKnown);
             return owned;
         });
     }
 
-    private static boolean isRefusal(Throwable fault) {
-        return DefinitionSubmitter.asRefusal(fault) instanceof BrokerException refusal
+    private static boolean isRefusal(Throwable error) {
+        return DefinitionSubmitter.translate(error) instanceof BrokerException refusal
                 && refusal.kind() != BrokerException.Kind.INTERNAL_ERROR;
     }
 
@@ -49,18 +49,18 @@ final class ExclusiveQueues {
         return owned == null
                 ? CompletableFuture.completedFuture(Set.of())
                 : CompletableFuture.allOf(owned.names.values().toArray(CompletableFuture<?>[]::new))
-                        .thenApply(nothing -> owned.withoutGone());
+                        .thenApply(ignored -> owned.pruneDeleted());
     }
 
     /** Notes that the queue of a connection that has ended is being deleted. */
-    void deleting(QueueName queue, CompletableFuture<?> done) {
-        deletions.put(queue, done);
-        done.whenComplete((result, fault) -> deletions.remove(queue, done));
+    void trackDeletion(QueueName queue, CompletableFuture<?> future) {
+        deletions.put(queue, future);
+        future.whenComplete((result, error) -> deletions.remove(queue, future));
     }
 
     /** Completes when the queue is deleted, or null if nobody deletes it because its connection has ended. */
     @Nullable
-    CompletableFuture<?> deletion(QueueName queue) {
+    CompletableFuture<?> pendingDeletion(QueueName queue) {
         return deletions.get(queue);
     }
 
@@ -69,26 +69,27 @@ final class ExclusiveQueues {
         /** Each completes with true when its declarations are answered, and with false if one may still take effect. */
         private final Map<QueueName, CompletableFuture<Boolean>> names = new HashMap<>();
 
-        private int sweptAt = SWEPT_AT_MIN;
+        private int pruneThreshold = MIN_PRUNE_THRESHOLD;
 
-        void add(QueueName queue, CompletableFuture<Boolean> isDecided) {
-            names.merge(queue, isDecided, (earlier, next) -> earlier.thenCombine(next, Boolean::logicalAnd));
-            if (names.size() >= sweptAt) {
-                sweptAt = Math.max(SWEPT_AT_MIN, 2 * withoutGone().size());
+        void add(QueueName queue, CompletableFuture<Boolean> isOutcomeKnown) {
+            names.merge(queue, isOutcomeKnown, (earlier, next) -> earlier.thenCombine(next, Boolean::logicalAnd));
+            if (names.size() >= pruneThreshold) {
+                pruneThreshold =
+                        Math.max(MIN_PRUNE_THRESHOLD, 2 * pruneDeleted().size());
             }
         }
 
         /** A queue may end before its connection in many ways: deleted, expired, or with its last consumer. */
-        Set<QueueName> withoutGone() {
+        Set<QueueName> pruneDeleted() {
             names.entrySet()
-                    .removeIf(each ->
-                            each.getValue().getNow(false) && definitions.image().owner(each.getKey()) == null);
+                    .removeIf(entry -> entry.getValue().getNow(false)
+                            && definitions.image().owner(entry.getKey()) == null);
             return names.keySet();
         }
     }
 
     /** The number of names that are noted for an owner. */
-    int noted(String owner) {
+    int trackedCount(String owner) {
         OwnedQueues owned = byOwner.get(owner);
         return owned == null ? 0 : owned.names.size();
     }

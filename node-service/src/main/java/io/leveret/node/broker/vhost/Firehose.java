@@ -38,15 +38,16 @@ public final class Firehose {
     public record TraceContext(String connection, int channel, String user) {}
 
     /** Whether tracing is on. Cheap enough to ask for each message. */
-    public boolean isOn() {
+    public boolean isEnabled() {
         return definitions.image().vhostSettings(vhost).isTraced();
     }
 
     /** A message was published. As in RabbitMQ, a reply address is listed as a queue. */
-    void published(TraceContext tap, RoutedMessage routed) {
+    void tracePublish(TraceContext traceContext, RoutedMessage routed) {
         Message message = routed.message();
-        Map<String, Object> headers = headers(tap, message);
-        Stream<String> queues = routed.queues().stream().map(each -> each.name().value());
+        Map<String, Object> headers = headers(traceContext, message);
+        Stream<String> queues =
+                routed.queues().stream().map(handle -> handle.name().value());
         headers.put(
                 "routed_queues",
                 Stream.concat(queues, routed.replies().stream().map(ReplyAddress::name))
@@ -63,46 +64,46 @@ public final class Firehose {
     }
 
     /** A client gets a message from this queue. */
-    public void delivered(TraceContext tap, Message message, String queue, boolean isRedelivered) {
-        Map<String, Object> headers = headers(tap, message);
+    public void traceDelivery(TraceContext traceContext, Message message, String queue, boolean isRedelivered) {
+        Map<String, Object> headers = headers(traceContext, message);
         headers.put("redelivered", isRedelivered ? 1 : 0);
         trace(message, "deliver." + queue, headers);
     }
 
-    private Map<String, Object> headers(TraceContext tap, Message message) {
+    private Map<String, Object> headers(TraceContext traceContext, Message message) {
         Map<String, Object> headers = new LinkedHashMap<>();
         headers.put("exchange_name", message.exchange());
-        MessageProperties properties = MessageProperties.of(CcHeaders.shown(message));
+        MessageProperties properties = MessageProperties.of(CcHeaders.withoutBcc(message));
         headers.put("routing_keys", CcHeaders.routingKeys(message.routingKey(), properties.headers()));
         headers.put("properties", properties.fields());
         headers.put("node", node);
         headers.put("vhost", vhost.value());
-        headers.put("connection", tap.connection);
-        headers.put("channel", tap.channel);
-        headers.put("user", tap.user);
+        headers.put("connection", traceContext.connection);
+        headers.put("channel", traceContext.channel);
+        headers.put("user", traceContext.user);
         return headers;
     }
 
     private void trace(Message message, String routingKey, Map<String, Object> headers) {
         // The traces themselves are not traced.
         if (!message.exchange().equals(EXCHANGE)) {
-            byte[] properties = encoded(headers);
-            publisher.accept(new Message(EXCHANGE, cut(routingKey), properties, message.body(), false));
+            byte[] properties = encodeHeaders(headers);
+            publisher.accept(new Message(EXCHANGE, truncate(routingKey), properties, message.body(), false));
         }
     }
 
     /** A trace has the message's headers two levels deeper. If that is too deep, it goes without the properties. */
-    private static byte[] encoded(Map<String, Object> headers) {
+    private static byte[] encodeHeaders(Map<String, Object> headers) {
         try {
             return MessageProperties.builder().headers(headers).toBytes();
-        } catch (FieldTableException tooDeep) {
+        } catch (FieldTableException e) {
             headers.put("properties", Map.of());
             return MessageProperties.builder().headers(headers).toBytes();
         }
     }
 
     /** A name of 255 bytes leaves no room for the word before it. */
-    private static String cut(String routingKey) {
+    private static String truncate(String routingKey) {
         String key = routingKey;
         while (!ShortString.fits(key)) {
             key = key.substring(0, key.offsetByCodePoints(key.length(), -1));

@@ -11,11 +11,11 @@ import org.slf4j.LoggerFactory;
  */
 final class InternalPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(InternalPublisher.class);
-    private static final long UNANSWERED_BYTES_MAX = 32 << 20;
+    private static final long MAX_IN_FLIGHT_BYTES = 32 << 20;
 
     private final ConfirmAggregator confirms;
-    private final AtomicLong unansweredBytes = new AtomicLong();
-    private final AtomicLong dropped = new AtomicLong();
+    private final AtomicLong inFlightBytes = new AtomicLong();
+    private final AtomicLong droppedCount = new AtomicLong();
 
     InternalPublisher(ConfirmAggregator confirms) {
         this.confirms = confirms;
@@ -24,27 +24,27 @@ final class InternalPublisher {
     /** Publishes a message, unless too many have no answer yet. */
     void publish(PublishPath path, Message message) {
         long bytes = message.memoryBytes();
-        if (unansweredBytes.addAndGet(bytes) > UNANSWERED_BYTES_MAX) {
-            unansweredBytes.addAndGet(-bytes);
-            if (dropped.getAndIncrement() == 0) {
+        if (inFlightBytes.addAndGet(bytes) > MAX_IN_FLIGHT_BYTES) {
+            inFlightBytes.addAndGet(-bytes);
+            if (droppedCount.getAndIncrement() == 0) {
                 LOG.warn("dropping messages for exchange {}: its queues cannot keep up", message.exchange());
             }
             return;
         }
         confirms.executor().execute(() -> {
             try {
-                confirms.publish(path, path.admit(message), false, refusing -> answered(bytes));
-            } catch (BrokerException deleted) {
-                LOG.debug("a message to {} has no exchange", message.exchange(), deleted);
-                answered(bytes);
+                confirms.publish(path, path.admit(message), false, nackedBy -> onCompleted(bytes));
+            } catch (BrokerException e) {
+                LOG.debug("a message to {} has no exchange", message.exchange(), e);
+                onCompleted(bytes);
             }
         });
     }
 
-    private void answered(long bytes) {
-        long lost = unansweredBytes.addAndGet(-bytes) == 0 ? dropped.getAndSet(0) : 0;
-        if (lost > 0) {
-            LOG.warn("{} trace or event messages were dropped", lost);
+    private void onCompleted(long bytes) {
+        long droppedSinceLastLog = inFlightBytes.addAndGet(-bytes) == 0 ? droppedCount.getAndSet(0) : 0;
+        if (droppedSinceLastLog > 0) {
+            LOG.warn("{} trace or event messages were dropped", droppedSinceLastLog);
         }
     }
 }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class LocalReplies implements ReplyRoutes {
     private final Randomness randomness;
     private final IntSupplier nodeNumber;
-    private final AtomicLong numbers = new AtomicLong();
-    private final ConcurrentMap<Long, Registration> open = new ConcurrentHashMap<>();
+    private final AtomicLong sequence = new AtomicLong();
+    private final ConcurrentMap<Long, Registration> registrations = new ConcurrentHashMap<>();
 
     /** @param nodeNumber of this node, asked when a channel begins to await answers */
     public LocalReplies(Randomness randomness, IntSupplier nodeNumber) {
@@ -32,35 +32,35 @@ public final class LocalReplies implements ReplyRoutes {
         byte[] random = new byte[ReplyAddress.KEY_BYTES];
         randomness.fill(random);
         ReplyAddress address =
-                new ReplyAddress(nodeNumber.getAsInt(), numbers.incrementAndGet(), ReplyAddress.key(random));
-        open.put(address.number(), new Registration(address, consumer));
+                new ReplyAddress(nodeNumber.getAsInt(), sequence.incrementAndGet(), ReplyAddress.key(random));
+        registrations.put(address.number(), new Registration(address, consumer));
         return address;
     }
 
     @Override
     public void close(ReplyAddress address) {
-        open.remove(address.number());
+        registrations.remove(address.number());
     }
 
     /** The consumer at an address of this node; null when it is gone, or the address is forged. */
     public @Nullable ReplyConsumer find(ReplyAddress address) {
-        Registration found = open.get(address.number());
-        return found != null && found.address.hasKey(address.key()) ? found.consumer : null;
+        Registration registration = registrations.get(address.number());
+        return registration != null && registration.address.hasKey(address.key()) ? registration.consumer : null;
     }
 
     @Override
-    public void deliver(Publisher publisher, long number, ReplyAddress to, Message message) {
-        ReplyConsumer consumer = find(to);
-        SerialExecutor here = publisher.executor();
+    public void deliver(Publisher publisher, long number, ReplyAddress address, Message message) {
+        ReplyConsumer consumer = find(address);
+        SerialExecutor publisherExecutor = publisher.executor();
         if (consumer == null) {
-            publisher.answered(number, true);
-        } else if (consumer.executor().loop() == here.loop()) {
+            publisher.onPublishResult(number, true);
+        } else if (consumer.executor().loop() == publisherExecutor.loop()) {
             consumer.deliver(message);
-            publisher.answered(number, true);
+            publisher.onPublishResult(number, true);
         } else {
-            here.handOver(consumer.executor(), () -> {
+            publisherExecutor.handOver(consumer.executor(), () -> {
                 consumer.deliver(message);
-                consumer.executor().handOver(here, () -> publisher.answered(number, true));
+                consumer.executor().handOver(publisherExecutor, () -> publisher.onPublishResult(number, true));
             });
         }
     }

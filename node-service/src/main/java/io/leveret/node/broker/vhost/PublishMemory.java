@@ -38,9 +38,9 @@ public final class PublishMemory {
 
     private final MessagePool pool;
     private final SerialExecutor executor;
-    private final BatchedShare active;
-    private final BatchedShare copies;
-    private final BatchedShare stalled;
+    private final BatchedShare activeShare;
+    private final BatchedShare copiesShare;
+    private final BatchedShare stalledShare;
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>(0);
     private long activeBytes;
     private long copyBytes;
@@ -53,25 +53,25 @@ public final class PublishMemory {
     public PublishMemory(MessagePool pool, SerialExecutor executor) {
         this.pool = pool;
         this.executor = executor;
-        this.active = new BatchedShare(pool.share(Use.PUBLISHES), STEP_BYTES);
-        this.copies = new BatchedShare(pool.share(Use.COPIES), MessagePool.SMALL_BYTES);
-        this.stalled = new BatchedShare(pool.share(Use.STALLED), STEP_BYTES);
+        this.activeShare = new BatchedShare(pool.share(Use.PUBLISHES), STEP_BYTES);
+        this.copiesShare = new BatchedShare(pool.share(Use.COPIES), MessagePool.SMALL_BYTES);
+        this.stalledShare = new BatchedShare(pool.share(Use.STALLED), STEP_BYTES);
     }
 
     /** The cost of all copies of a message, without the message itself. */
     public static long copyCost(RoutedMessage routed) {
-        return (long) costPerCopy(routed) * routed.receivers();
+        return (long) costPerCopy(routed) * routed.destinationCount();
     }
 
     private static int costPerCopy(RoutedMessage routed) {
-        int receivers = routed.receivers();
+        int receivers = routed.destinationCount();
         if (receivers <= 1) {
             return COPY_OVERHEAD_BYTES;
         }
         Message message = routed.message();
-        int shared = message.isWorthSharing(receivers) ? message.body().length : 0;
-        int writeCost = Math.min(shared / WRITE_COST_DIVISOR, MAX_WRITE_COST_BYTES / receivers);
-        return COPY_OVERHEAD_BYTES + message.memoryBytes() - shared + writeCost;
+        int sharedBytes = message.isWorthSharing(receivers) ? message.body().length : 0;
+        int writeCost = Math.min(sharedBytes / WRITE_COST_DIVISOR, MAX_WRITE_COST_BYTES / receivers);
+        return COPY_OVERHEAD_BYTES + message.memoryBytes() - sharedBytes + writeCost;
     }
 
     /**
@@ -85,8 +85,8 @@ public final class PublishMemory {
         }
         Waiter waiter = new Waiter(bytes, new CompletableFuture<>());
         waiters.add(waiter);
-        waiter.reserved.whenComplete((nothing, cancelled) -> {
-            if (cancelled != null) {
+        waiter.reserved.whenComplete((ignored, cancellation) -> {
+            if (cancellation != null) {
                 onCancelled(waiter);
             }
         });
@@ -94,9 +94,9 @@ public final class PublishMemory {
     }
 
     private boolean claim(long bytes) {
-        isClaiming = !copies.share().claim(bytes, () -> executor.execute(() -> onGranted(bytes)));
+        isClaiming = !copiesShare.share().claim(bytes, () -> executor.execute(() -> onGranted(bytes)));
         if (!isClaiming) {
-            copies.onTaken(bytes);
+            copiesShare.onAcquired(bytes);
             copyBytes += bytes;
         }
         return !isClaiming;
@@ -104,7 +104,7 @@ public final class PublishMemory {
 
     private void onGranted(long bytes) {
         isClaiming = false;
-        copies.onTaken(bytes);
+        copiesShare.onAcquired(bytes);
         copyBytes += bytes;
         completeFirstWaiter();
         serveWaiters();
@@ -114,7 +114,7 @@ public final class PublishMemory {
         Waiter first = waiters.remove();
         if (!first.reserved.complete(null)) {
             copyBytes -= first.bytes;
-            settle();
+            syncWithPool();
         }
     }
 
@@ -128,7 +128,7 @@ public final class PublishMemory {
     private void onCancelled(Waiter waiter) {
         if (!isClaiming || !waiter.equals(waiters.peek())) {
             waiters.remove(waiter);
-        } else if (copies.share().withdraw()) {
+        } else if (copiesShare.share().cancelClaim()) {
             isClaiming = false;
             waiters.remove();
             executor.execute(this::serveWaiters);
@@ -143,36 +143,36 @@ public final class PublishMemory {
      * @param isStalled the result of {@link RoutedMessage#isStalled}
      */
     public Charge charge(int messageBytes, RoutedMessage routed, boolean isReserved, boolean isStalled) {
-        Charge charge = new Charge(messageBytes, costPerCopy(routed), routed.receivers(), isReserved);
+        Charge charge = new Charge(messageBytes, costPerCopy(routed), routed.destinationCount(), isReserved);
         activeBytes += isReserved ? messageBytes : charge.bytes();
         int bodyBytes = routed.message().body().length;
         if (bodyBytes > MessagePool.SMALL_BYTES && stalledSurplus() >= bodyBytes) {
-            charge.move(); // the body was received there
+            charge.markStalled(); // the body was received there
         } else if (isStalled) {
             charge.moveToStalled();
         }
-        settle();
+        syncWithPool();
         return charge;
     }
 
     /** Charges a request that has no message, such as the acks of a transaction. */
     public Charge charge(int bytes) {
         activeBytes += bytes;
-        settle();
+        syncWithPool();
         return new Charge(bytes, 0, 1, false);
     }
 
     /** The share from which an incoming body takes its memory. {@link #onBodyReserved} must follow. */
     public MessagePool.Share bodyShare(boolean isStalled) {
-        return (isStalled ? stalled : active).share();
+        return (isStalled ? stalledShare : activeShare).share();
     }
 
     public void onBodyReserved(int bytes, boolean isStalled) {
-        (isStalled ? stalled : active).onTaken(bytes);
+        (isStalled ? stalledShare : activeShare).onAcquired(bytes);
         addBody(bytes, isStalled);
     }
 
-    /** The body is complete or abandoned. Its memory stays reserved until {@link #settle}, so that its publish inherits it. */
+    /** The body is complete or abandoned. Its memory stays reserved until {@link #syncWithPool}, so that its publish inherits it. */
     public void releaseBody(int bytes, boolean isStalled) {
         addBody(-bytes, isStalled);
     }
@@ -191,7 +191,7 @@ public final class PublishMemory {
         if (fits) {
             activeBytes -= bytes;
             stalledBytes += bytes;
-            settle();
+            syncWithPool();
         }
         return fits;
     }
@@ -199,36 +199,36 @@ public final class PublishMemory {
     /** Adds or, if negative, removes the bytes of commands that wait in a suspended channel. */
     public void retain(long bytes) {
         retainedBytes += bytes;
-        settle();
+        syncWithPool();
     }
 
     /** Brings the pool up to date. */
-    public void settle() {
-        if ((stalledBytes | copyBytes | stalled.reservedBytes() | copies.reservedBytes()) == 0) {
-            active.resize(activeBytes + retainedBytes);
+    public void syncWithPool() {
+        if ((stalledBytes | copyBytes | stalledShare.reservedBytes() | copiesShare.reservedBytes()) == 0) {
+            activeShare.resize(activeBytes + retainedBytes);
         } else {
-            settleAllUses();
+            syncAllUses();
         }
     }
 
     /** Reports the remaining charges exactly from now on, because no limit bounds the number of closed publishers. */
     public void close() {
-        active.stopBatching();
-        copies.stopBatching();
-        stalled.stopBatching();
-        settle();
+        activeShare.stopBatching();
+        copiesShare.stopBatching();
+        stalledShare.stopBatching();
+        syncWithPool();
     }
 
-    private void settleAllUses() {
+    private void syncAllUses() {
         // A body that was received as stalled stays there while its channel is suspended.
         long retainedAsStalled = Math.min(retainedBytes, stalledSurplus());
-        stalled.resize(stalledBytes + retainedAsStalled);
-        active.resize(activeBytes + retainedBytes - retainedAsStalled);
-        copies.resize(copyBytes);
+        stalledShare.resize(stalledBytes + retainedAsStalled);
+        activeShare.resize(activeBytes + retainedBytes - retainedAsStalled);
+        copiesShare.resize(copyBytes);
     }
 
     private long stalledSurplus() {
-        return Math.max(0, stalled.reservedBytes() - stalledBytes);
+        return Math.max(0, stalledShare.reservedBytes() - stalledBytes);
     }
 
     /** The bytes in {@link Use#PUBLISHES}, without those of suspended channels. */
@@ -246,7 +246,7 @@ public final class PublishMemory {
 
     /** Whether further publishes to stalled queues must wait for responses to earlier ones. */
     public boolean isStalledLimitReached() {
-        return activeBytes + copyBytes + stalledBytes >= STEP_BYTES && pool.isOver(Use.STALLED);
+        return activeBytes + copyBytes + stalledBytes >= STEP_BYTES && pool.isOverLimit(Use.STALLED);
     }
 
     /** The memory of one publish. It shrinks with each response, so a slow queue holds only its own copy. */
@@ -280,38 +280,38 @@ public final class PublishMemory {
         public void releaseCopy() {
             copyCount--;
             subtract(0, bytesPerCopy);
-            settle();
+            syncWithPool();
         }
 
         /** Releases the message and its remaining copies. Called once. */
         public void release() {
             subtract(messageBytes, (long) bytesPerCopy * copyCount);
-            settle();
+            syncWithPool();
         }
 
         /** Moves the charge to {@link Use#STALLED}. Idempotent. @return false if that is full */
         public boolean moveToStalled() {
             if (!isStalled && pool.fitsIntoStalled(bytes())) {
-                move();
-                settle();
+                markStalled();
+                syncWithPool();
             }
             return isStalled;
         }
 
-        private void move() {
+        private void markStalled() {
             subtract(messageBytes, (long) bytesPerCopy * copyCount);
             stalledBytes += bytes();
             isStalled = true;
         }
 
-        private void subtract(long ofMessage, long ofCopies) {
+        private void subtract(long messagePart, long copiesPart) {
             if (isStalled) {
-                stalledBytes -= ofMessage + ofCopies;
+                stalledBytes -= messagePart + copiesPart;
             } else if (isReserved) {
-                activeBytes -= ofMessage;
-                copyBytes -= ofCopies;
+                activeBytes -= messagePart;
+                copyBytes -= copiesPart;
             } else {
-                activeBytes -= ofMessage + ofCopies;
+                activeBytes -= messagePart + copiesPart;
             }
         }
     }

@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The path of one publisher's messages into a vhost. It applies the rules that its {@link PublishSource} has, in three steps:
- * {@link #blockedBy}, {@link #admit} and {@link #send}. Between them the publisher may wait, as a transaction does. One
+ * {@link #blockedReason}, {@link #admit} and {@link #send}. Between them the publisher may wait, as a transaction does. One
  * thread admits, and nothing here blocks.
  */
 public final class PublishPath {
-    private final PublishSource way;
+    private final PublishSource source;
     private final VhostName vhost;
     private final Router router;
     private final Firehose firehose;
     private final PublishServices services;
-    private final @Nullable UserContext author;
+    private final @Nullable UserContext userContext;
 
     /** The exchange for which the write permission was checked in this batch. */
     private @Nullable String allowedExchange;
@@ -39,7 +39,9 @@ public final class PublishPath {
 
     /** Who publishes, unless it is the broker itself. */
     record UserContext(
-            PermissionChecker rights, Supplier<Firehose.TraceContext> tap, PublishServices.PublishRecorder counts) {}
+            PermissionChecker permissionChecker,
+            Supplier<Firehose.TraceContext> traceContext,
+            PublishServices.PublishRecorder counts) {}
 
     /** Gives each copy of a message the number under which it is answered. */
     @FunctionalInterface
@@ -49,28 +51,28 @@ public final class PublishPath {
     }
 
     PublishPath(
-            PublishSource way,
+            PublishSource source,
             VhostName vhost,
             Router router,
             Firehose firehose,
             PublishServices services,
-            @Nullable UserContext author) {
-        this.way = way;
+            @Nullable UserContext userContext) {
+        this.source = source;
         this.vhost = vhost;
         this.router = router;
         this.firehose = firehose;
         this.services = services;
-        this.author = author;
+        this.userContext = userContext;
     }
 
     /** Why the publisher must wait; null if it need not. Any thread. */
-    public @Nullable String blockedBy() {
-        return way.has(Rule.ALARMS) ? services.blockedBy().apply(vhost) : null;
+    public @Nullable String blockedReason() {
+        return source.has(Rule.ALARMS) ? services.blockedReason().apply(vhost) : null;
     }
 
     /**
      * Checks a message and finds where it goes. Throws {@link io.leveret.node.broker.auth.AccessRefusedException} or
-     * {@link BrokerException}. After NOT_FOUND the caller may wait for {@link VirtualHost#upToDate} and try again. It must do so
+     * {@link BrokerException}. After NOT_FOUND the caller may wait for {@link VirtualHost#catchUp} and try again. It must do so
      * with {@link #whenCurrent} after a {@link StaleDefinitionsException}.
      */
     public RoutedMessage admit(Message message) {
@@ -84,43 +86,42 @@ public final class PublishPath {
         endBatch();
         checkSize(message);
         routingImage(); // the handle may belong to a queue that another node has replaced
-        checkRights("", queue.name().value());
+        checkPermissions("", queue.name().value());
         checkProperties(message);
         return new RoutedMessage(message, List.of(queue));
     }
 
     /**
-     * As {@link #admit}, for a protocol that has asked {@link #sizeFault} before it read the body. The permission for an
+     * As {@link #admit}, for a protocol that has asked {@link #validateSize} before it read the body. The permission for an
      * exchange holds until {@link #endBatch}.
      *
-     * @param isPlain the caller knows that the message has no user_id and no expiration, which saves decoding it
+     * @param skipPropertyChecks the caller knows that the message has no user_id and no expiration, which saves decoding it
      */
-    public RoutedMessage admitInBatch(Message message, boolean isPlain) {
+    public RoutedMessage admitInBatch(Message message, boolean skipPropertyChecks) {
         DefinitionsImage image = routingImage();
-        checkRights(message.exchange(), message.routingKey());
-        RoutedMessage routed = router.route(message, image, way.has(Rule.INTERNAL_EXCHANGES));
-        if (!isPlain) {
+        checkPermissions(message.exchange(), message.routingKey());
+        RoutedMessage routed = router.route(message, image, source.has(Rule.INTERNAL_EXCHANGES));
+        if (!skipPropertyChecks) {
             checkProperties(message);
         }
-        if (!way.has(Rule.REPLIES) && !routed.replies().isEmpty()) {
+        if (!source.has(Rule.REPLIES) && !routed.replies().isEmpty()) {
             routed = new RoutedMessage(routed.message(), routed.queues());
         }
-        return way.has(Rule.STANDBY_COPY) ? router.withCopy(routed) : routed;
+        return source.has(Rule.STANDBY_COPY) ? router.withStandbyQueue(routed) : routed;
     }
 
     /** Whether a message whose body has not arrived yet would go to a stalled queue. A hint, without any checks. */
-    public boolean isDestinationStalled(Message withoutBody) {
+    public boolean isDestinationStalled(Message headerOnly) {
         try {
-            return router.route(withoutBody, router.definitions().image(), false)
-                    .isStalled();
-        } catch (BrokerException refusedOnAdmission) {
+            return router.route(headerOnly, router.definitions().image(), false).isStalled();
+        } catch (BrokerException e) {
             return false;
         }
     }
 
     private DefinitionsImage routingImage() {
         Definitions definitions = router.definitions();
-        DefinitionsImage image = way.has(Rule.LEASE) ? definitions.currentImage() : definitions.image();
+        DefinitionsImage image = source.has(Rule.LEASE) ? definitions.currentImage() : definitions.image();
         if (image == null) {
             throw new StaleDefinitionsException();
         }
@@ -140,10 +141,11 @@ public final class PublishPath {
         allowedExchange = null;
     }
 
-    private void checkRights(String exchange, String routingKey) {
-        if (way.has(Rule.RIGHTS)) {
+    private void checkPermissions(String exchange, String routingKey) {
+        if (source.has(Rule.PERMISSIONS)) {
             if (!exchange.equals(allowedExchange)) {
-                allowedKeys = requireNonNull(author).rights.publish(new ExchangeName(vhost, exchange));
+                allowedKeys =
+                        requireNonNull(userContext).permissionChecker.checkPublish(new ExchangeName(vhost, exchange));
                 allowedExchange = exchange;
             }
             allowedKeys.check(routingKey);
@@ -151,68 +153,72 @@ public final class PublishPath {
     }
 
     private void checkSize(Message message) {
-        if (way.has(Rule.SIZE)) {
-            refuse(sizeFault("message size", message.body().length, services.messageBytesMax()));
+        if (source.has(Rule.SIZE)) {
+            throwIfInvalid(validateSize("message size", message.body().length, services.maxMessageBytes()));
         }
     }
 
     /** Why so many bytes, unsigned, are too many; null if they are not. */
-    public static @Nullable String sizeFault(String what, long bytes, int bytesMax) {
-        return bytes >= 0 && bytes <= bytesMax
+    public static @Nullable String validateSize(String label, long bytes, int maxBytes) {
+        return bytes >= 0 && bytes <= maxBytes
                 ? null
-                : what + " " + Long.toUnsignedString(bytes) + " is larger than configured max size " + bytesMax;
+                : label + " " + Long.toUnsignedString(bytes) + " is larger than configured max size " + maxBytes;
     }
 
     private void checkProperties(Message message) {
-        if (!way.has(Rule.USER_ID) && !way.has(Rule.EXPIRATION)) {
+        if (!source.has(Rule.USER_ID) && !source.has(Rule.EXPIRATION)) {
             return;
         }
         MessageProperties properties = MessageProperties.of(message);
-        String claimed = properties.text(Property.USER_ID);
-        String onlyUserId = claimed != null && way.has(Rule.USER_ID)
-                ? requireNonNull(author).rights.onlyUserId()
+        String claimedUserId = properties.text(Property.USER_ID);
+        String requiredUserId = claimedUserId != null && source.has(Rule.USER_ID)
+                ? requireNonNull(userContext).permissionChecker.requiredUserId()
                 : null;
-        if (onlyUserId != null && !onlyUserId.equals(claimed)) {
-            refuse("user_id property set to '" + claimed + "' but authenticated user was '" + onlyUserId + "'");
+        if (requiredUserId != null && !requiredUserId.equals(claimedUserId)) {
+            throwIfInvalid("user_id property set to '" + claimedUserId + "' but authenticated user was '"
+                    + requiredUserId + "'");
         }
-        refuse(way.has(Rule.EXPIRATION) ? Expiration.fault(properties) : null);
+        throwIfInvalid(source.has(Rule.EXPIRATION) ? Expiration.validate(properties) : null);
     }
 
-    private static void refuse(@Nullable String fault) {
-        if (fault != null) {
-            throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, fault);
+    private static void throwIfInvalid(@Nullable String error) {
+        if (error != null) {
+            throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, error);
         }
     }
 
     /**
      * Traces and counts a message, and passes it on. Called on the publisher's executor, also for an unroutable message.
-     * {@link RoutedMessage#receivers} answers follow, now or later.
+     * {@link RoutedMessage#destinationCount} answers follow, now or later.
      *
-     * @param isRepeated see {@link QueueHandle#publishAgain}
+     * @param isRedelivered see {@link QueueHandle#publishRedelivered}
      */
-    public void send(Publisher publisher, SequenceAssigner numbers, RoutedMessage routed, boolean isRepeated) {
+    public void send(
+            Publisher publisher, SequenceAssigner sequenceAssigner, RoutedMessage routed, boolean isRedelivered) {
         List<QueueHandle> queues = routed.queues();
         Message message = routed.message().isWorthSharing(queues.size())
-                ? routed.message().shared()
+                ? routed.message().asShared()
                 : routed.message();
-        if (way.has(Rule.STATISTICS)) {
-            requireNonNull(author).counts.published(vhost, message.exchange(), queues.size());
+        if (source.has(Rule.STATISTICS)) {
+            requireNonNull(userContext).counts.recordPublish(vhost, message.exchange(), queues.size());
         }
         // A shovel that moves traces within their vhost would otherwise feed itself.
-        if (way.has(Rule.TRACING) && firehose.isOn() && !(way == PublishSource.BRIDGE && Firehose.isTrace(message))) {
-            firehose.published(requireNonNull(author).tap.get(), routed);
+        if (source.has(Rule.TRACING)
+                && firehose.isEnabled()
+                && !(source == PublishSource.BRIDGE && Firehose.isTrace(message))) {
+            firehose.tracePublish(requireNonNull(userContext).traceContext.get(), routed);
         }
         for (int i = 0; i < queues.size(); i++) {
             QueueHandle queue = queues.get(i);
-            if (isRepeated) {
-                queue.publishAgain(publisher, numbers.numberFor(queue, message), message);
+            if (isRedelivered) {
+                queue.publishRedelivered(publisher, sequenceAssigner.numberFor(queue, message), message);
             } else {
-                queue.publish(publisher, numbers.numberFor(queue, message), message);
+                queue.publish(publisher, sequenceAssigner.numberFor(queue, message), message);
             }
         }
         List<ReplyAddress> replies = routed.replies();
         for (int i = 0; i < replies.size(); i++) {
-            services.replies().deliver(publisher, numbers.numberFor(null, message), replies.get(i), message);
+            services.replies().deliver(publisher, sequenceAssigner.numberFor(null, message), replies.get(i), message);
         }
     }
 }

@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
  * What publishing needs of the node.
  *
  * @param node its name in traces
- * @param blockedBy why the publishers of a vhost are blocked; null while they are not
+ * @param blockedReason why the publishers of a vhost are blocked; null while they are not
  * @param totals counts for the publishers that have no counters of their own. Any thread
  */
 public record PublishServices(
         String node,
-        int messageBytesMax,
+        int maxMessageBytes,
         ReplyRoutes replies,
-        Function<VhostName, @Nullable String> blockedBy,
+        Function<VhostName, @Nullable String> blockedReason,
         PublishRecorder totals,
         MessagePool memory) {
     /** Counts publishes. */
     @FunctionalInterface
     public interface PublishRecorder {
-        void published(VhostName vhost, String exchange, int queues);
+        void recordPublish(VhostName vhost, String exchange, int queueCount);
     }
 }

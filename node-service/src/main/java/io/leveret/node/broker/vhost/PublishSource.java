@@ -3,8 +3,8 @@ package io.leveret.node.broker.vhost;
 import static io.leveret.node.broker.vhost.PublishSource.Rule.ALARMS;
 import static io.leveret.node.broker.vhost.PublishSource.Rule.INTERNAL_EXCHANGES;
 import static io.leveret.node.broker.vhost.PublishSource.Rule.LEASE;
+import static io.leveret.node.broker.vhost.PublishSource.Rule.PERMISSIONS;
 import static io.leveret.node.broker.vhost.PublishSource.Rule.REPLIES;
-import static io.leveret.node.broker.vhost.PublishSource.Rule.RIGHTS;
 import static io.leveret.node.broker.vhost.PublishSource.Rule.STANDBY_COPY;
 import static io.leveret.node.broker.vhost.PublishSource.Rule.STATISTICS;
 import static io.leveret.node.broker.vhost.PublishSource.Rule.TRACING;
@@ -19,11 +19,11 @@ public enum PublishSource {
     /** RabbitMQ lets it pass an alarm, so that a script can fill the disk. */
     HTTP(Rule.values()),
     /** A shovel or federation link. A broker has accepted its messages before, and a remote source limits their size. */
-    BRIDGE(LEASE, RIGHTS, ALARMS, INTERNAL_EXCHANGES, STANDBY_COPY, REPLIES, TRACING, STATISTICS),
+    BRIDGE(LEASE, PERMISSIONS, ALARMS, INTERNAL_EXCHANGES, STANDBY_COPY, REPLIES, TRACING, STATISTICS),
     /** A shovel from another cluster's queue of copies. Two clusters must not copy a message to and fro. */
-    STANDBY(LEASE, RIGHTS, ALARMS, INTERNAL_EXCHANGES, REPLIES, TRACING, STATISTICS),
+    STANDBY(LEASE, PERMISSIONS, ALARMS, INTERNAL_EXCHANGES, REPLIES, TRACING, STATISTICS),
     /** A migrating or federated queue. Its messages keep their exchange and routing key, and pass no exchange here. */
-    QUEUE_LINK(LEASE, RIGHTS, ALARMS, TRACING),
+    QUEUE_LINK(LEASE, PERMISSIONS, ALARMS, TRACING),
     /** The messages are in the vhost already. The author's permissions are checked for each round. */
     MOVE(LEASE, ALARMS),
     /** Only the operator restores, and a backup returns as it was. */
@@ -38,7 +38,7 @@ public enum PublishSource {
         /** Routing waits while this node's definitions may be stale. */
         LEASE,
         /** The user may write to the exchange with this routing key, and the vhost is not passive. */
-        RIGHTS,
+        PERMISSIONS,
         /** The body is within {@code max_message_size}. */
         SIZE,
         /** The property names the user, unless that is an impersonator. */

@@ -19,20 +19,20 @@ import org.jspecify.annotations.Nullable;
 final class QueueArguments {
     private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
     /** The longest x-expires and x-message-ttl, in milliseconds: ten years. */
-    private static final long MILLIS_MAX = 315_360_000_000L;
+    private static final long MAX_TTL_MILLIS = 315_360_000_000L;
 
-    private static final long PRIORITY_MAX = 255;
+    private static final long MAX_PRIORITY = 255;
 
     private static final Map<String, Rule> RULES = rules();
 
     private QueueArguments() {}
 
     /** What is wrong with a queue that is to be created, as a sentence; empty if it can be. */
-    static Optional<String> fault(QueueDefinition queue) {
-        return fault(queue.name(), queue.arguments()).or(() -> quorumFault(queue));
+    static Optional<String> validate(QueueDefinition queue) {
+        return validate(queue.name(), queue.arguments()).or(() -> validateQuorum(queue));
     }
 
-    private static Optional<String> quorumFault(QueueDefinition queue) {
+    private static Optional<String> validateQuorum(QueueDefinition queue) {
         if (!queue.isQuorum()) {
             return Optional.empty();
         }
@@ -43,28 +43,30 @@ final class QueueArguments {
     }
 
     /** What is wrong with the arguments, as a sentence; empty if they are valid. */
-    static Optional<String> fault(QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
-        if (arguments.containsKey(DelayQueue.MARK)) {
-            return Optional.of(
-                    "invalid arg '" + DelayQueue.MARK + "' for queue " + queue + ": only the broker sets it");
+    static Optional<String> validate(QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
+        if (arguments.containsKey(DelayQueue.MARKER_ARGUMENT)) {
+            return Optional.of("invalid arg '" + DelayQueue.MARKER_ARGUMENT + "' for queue " + queue
+                    + ": only the broker sets it");
         }
-        Optional<String> other = ofOtherType(queue, arguments);
-        if (other.isPresent()) {
-            return other;
+        Optional<String> typeError = checkQueueType(queue, arguments);
+        if (typeError.isPresent()) {
+            return typeError;
         }
         if (arguments.containsKey(DEAD_LETTER_EXCHANGE) && !(arguments.get(DEAD_LETTER_EXCHANGE) instanceof String)) {
             return Optional.of("invalid type '" + FieldTableCodec.typeName(arguments.get(DEAD_LETTER_EXCHANGE))
                     + "' for arg '" + DEAD_LETTER_EXCHANGE + "' in queue " + queue);
         }
-        Optional<String> tooLong = tooLong(arguments.get(DEAD_LETTER_EXCHANGE));
-        if (tooLong.isPresent()) {
-            return tooLong.map(what -> "invalid arg '" + DEAD_LETTER_EXCHANGE + "' for queue " + queue + ": " + what);
+        Optional<String> lengthError = checkLength(arguments.get(DEAD_LETTER_EXCHANGE));
+        if (lengthError.isPresent()) {
+            return lengthError.map(
+                    detail -> "invalid arg '" + DEAD_LETTER_EXCHANGE + "' for queue " + queue + ": " + detail);
         }
-        for (Map.Entry<String, Rule> each : RULES.entrySet()) {
-            if (arguments.containsKey(each.getKey())) {
-                Optional<String> fault = each.getValue().fault(arguments.get(each.getKey()), arguments);
-                if (fault.isPresent()) {
-                    return fault.map(what -> "invalid arg '" + each.getKey() + "' for queue " + queue + ": " + what);
+        for (Map.Entry<String, Rule> entry : RULES.entrySet()) {
+            if (arguments.containsKey(entry.getKey())) {
+                Optional<String> error = entry.getValue().validate(arguments.get(entry.getKey()), arguments);
+                if (error.isPresent()) {
+                    return error.map(
+                            detail -> "invalid arg '" + entry.getKey() + "' for queue " + queue + ": " + detail);
                 }
             }
         }
@@ -72,14 +74,14 @@ final class QueueArguments {
     }
 
     /** An argument that this type of queue does not have would have no effect, so it is refused. */
-    private static Optional<String> ofOtherType(QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
+    private static Optional<String> checkQueueType(QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
         Object type = arguments.get("x-queue-type");
         boolean isQuorum = "quorum".equals(type);
         if (type != null && !isQuorum && !type.equals("classic")) {
             return Optional.empty(); // the type itself is wrong
         }
         return arguments.keySet().stream()
-                .filter(EquivalenceCheck.foreignArguments(isQuorum)::contains)
+                .filter(EquivalenceCheck.inapplicableArguments(isQuorum)::contains)
                 .sorted()
                 .findFirst()
                 .map(name -> "invalid arg '" + name + "' for queue " + queue + " of queue type rabbit_"
@@ -90,38 +92,40 @@ final class QueueArguments {
         Map<String, Rule> rules = new LinkedHashMap<>();
         rules.put(
                 "x-expires",
-                (value, all) -> integer(value).or(() -> {
+                (value, allArguments) -> checkInteger(value).or(() -> {
                     long millis = asLong(value);
-                    return millis == 0 ? Optional.of("{value_zero,0}") : range(millis, MILLIS_MAX, "value_too_large");
+                    return millis == 0
+                            ? Optional.of("{value_zero,0}")
+                            : checkRange(millis, MAX_TTL_MILLIS, "value_too_large");
                 }));
-        rules.put("x-message-ttl", numberUpTo(MILLIS_MAX, "value_too_large"));
+        rules.put("x-message-ttl", numberUpTo(MAX_TTL_MILLIS, "value_too_large"));
         rules.put(
                 "x-dead-letter-routing-key",
-                (value, all) -> text(value)
-                        .or(() -> tooLong(value))
-                        .or(() -> all.containsKey(DEAD_LETTER_EXCHANGE)
+                (value, allArguments) -> checkString(value)
+                        .or(() -> checkLength(value))
+                        .or(() -> allArguments.containsKey(DEAD_LETTER_EXCHANGE)
                                 ? Optional.empty()
                                 : Optional.of("routing_key_but_no_dlx_defined")));
         rules.put(
                 "x-dead-letter-strategy",
-                (value, all) -> text(value)
+                (value, allArguments) -> checkString(value)
                         .or(() -> List.of("at-most-once", "at-least-once").contains(value)
                                 ? Optional.empty()
                                 : Optional.of("invalid_dlx_strategy")));
         List.of("x-max-length", "x-max-length-bytes", "x-max-in-memory-length", "x-max-in-memory-bytes")
                 .forEach(name -> rules.put(name, numberUpTo(Long.MAX_VALUE, "")));
-        rules.put("x-max-priority", numberUpTo(PRIORITY_MAX, "max_value_exceeded"));
+        rules.put("x-max-priority", numberUpTo(MAX_PRIORITY, "max_value_exceeded"));
         rules.put(
                 "x-overflow",
-                (value, all) -> text(value)
+                (value, allArguments) -> checkString(value)
                         .or(() -> List.of("drop-head", "reject-publish", "reject-publish-dlx")
                                         .contains(value)
                                 ? Optional.empty()
                                 : Optional.of("invalid_overflow")));
-        rules.put("x-queue-mode", wordOf("queue mode", "default", "lazy"));
+        rules.put("x-queue-mode", oneOf("queue mode", "default", "lazy"));
         rules.put(
                 "x-queue-version",
-                (value, all) -> integer(value).or(() -> {
+                (value, allArguments) -> checkInteger(value).or(() -> {
                     long version = asLong(value);
                     return version == 1 || version == 2
                             ? Optional.empty()
@@ -129,70 +133,70 @@ final class QueueArguments {
                 }));
         rules.put(
                 "x-single-active-consumer",
-                (value, all) -> value instanceof Boolean ? Optional.empty() : unacceptable(value));
-        rules.put("x-queue-master-locator", wordOf("queue leader locator", "client-local", "min-masters", "random"));
+                (value, allArguments) -> value instanceof Boolean ? Optional.empty() : unacceptableType(value));
+        rules.put("x-queue-master-locator", oneOf("queue leader locator", "client-local", "min-masters", "random"));
         rules.put(
                 "x-queue-leader-locator",
-                wordOf("queue leader locator", "client-local", "balanced", "least-leaders", "random"));
-        rules.put("x-queue-type", wordOf("queue type", "classic", "quorum"));
+                oneOf("queue leader locator", "client-local", "balanced", "least-leaders", "random"));
+        rules.put("x-queue-type", oneOf("queue type", "classic", "quorum"));
         rules.put("x-consumer-timeout", numberUpTo(Long.MAX_VALUE, ""));
         rules.put("x-delivery-limit", numberUpTo(Long.MAX_VALUE, ""));
         rules.put(
                 "x-quorum-initial-group-size",
-                (value, all) -> integer(value)
+                (value, allArguments) -> checkInteger(value)
                         .or(() -> asLong(value) == 0
                                 ? Optional.of("{value_zero,0}")
-                                : range(asLong(value), Long.MAX_VALUE, "")));
+                                : checkRange(asLong(value), Long.MAX_VALUE, "")));
         return rules;
     }
 
-    /** Converts a value that {@code integer} has accepted. */
+    /** Converts a value that {@code checkInteger} has accepted. */
     private static long asLong(@Nullable Object value) {
         return value instanceof Number number ? number.longValue() : 0;
     }
 
-    private static Rule numberUpTo(long most, String beyond) {
-        return (value, all) -> integer(value).or(() -> range(asLong(value), most, beyond));
+    private static Rule numberUpTo(long max, String errorTag) {
+        return (value, allArguments) -> checkInteger(value).or(() -> checkRange(asLong(value), max, errorTag));
     }
 
-    private static Rule wordOf(String what, String... words) {
-        return (value, all) -> text(value)
-                .or(() -> List.of(words).contains(value)
+    private static Rule oneOf(String label, String... allowedValues) {
+        return (value, allArguments) -> checkString(value)
+                .or(() -> List.of(allowedValues).contains(value)
                         ? Optional.empty()
-                        : Optional.of("\"unsupported " + what + " '" + value + "'\""));
+                        : Optional.of("\"unsupported " + label + " '" + value + "'\""));
     }
 
-    private static Optional<String> integer(@Nullable Object value) {
+    private static Optional<String> checkInteger(@Nullable Object value) {
         return value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte
                 ? Optional.empty()
                 : Optional.of("\"expected integer, got " + FieldTableCodec.typeName(value) + "\"");
     }
 
-    private static Optional<String> text(@Nullable Object value) {
-        return value instanceof String ? Optional.empty() : unacceptable(value);
+    private static Optional<String> checkString(@Nullable Object value) {
+        return value instanceof String ? Optional.empty() : unacceptableType(value);
     }
 
     /** Exchanges and routing keys are short strings. */
-    private static Optional<String> tooLong(@Nullable Object value) {
+    private static Optional<String> checkLength(@Nullable Object value) {
         return value instanceof String text && !ShortString.fits(text)
                 ? Optional.of("{value_too_long," + text.getBytes(StandardCharsets.UTF_8).length + "}")
                 : Optional.empty();
     }
 
-    private static Optional<String> unacceptable(@Nullable Object value) {
+    private static Optional<String> unacceptableType(@Nullable Object value) {
         return Optional.of("{unacceptable_type," + FieldTableCodec.typeName(value) + "}");
     }
 
-    private static Optional<String> range(long number, long most, String beyond) {
+    private static Optional<String> checkRange(long number, long max, String errorTag) {
         if (number < 0) {
             return Optional.of("{value_negative," + number + "}");
         }
-        return number > most ? Optional.of("{" + beyond + "," + number + "}") : Optional.empty();
+        return number > max ? Optional.of("{" + errorTag + "," + number + "}") : Optional.empty();
     }
 
     /** The rule of one argument. */
     @FunctionalInterface
     private interface Rule {
-        Optional<String> fault(@Nullable Object value, Map<String, ? extends @Nullable Object> all);
+        Optional<String> validate(@Nullable Object value, Map<String, ? extends @Nullable Object> allArguments);
     }
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Declares, deletes and opens the queues of one vhost. Any thread. */
 final class QueueDeclarations {
-    private static final QueueCounts NOTHING = new QueueCounts(0, 0, 0);
+    private static final QueueCounts ZERO_COUNTS = new QueueCounts(0, 0, 0);
     /**
      * Delay before deleting a closed connection's queues is tried again. Nobody else can use them, so the delay may be
      * long.
@@ -37,40 +37,40 @@ final class QueueDeclarations {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** How long a declaration waits for the end of an exclusive queue. Usually it takes some milliseconds. */
-    private static final long DELETION_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long DELETION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final long COUNTS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+    private static final long COUNTS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** Attempts of one declaration. A further one is needed only if the queue is deleted meanwhile. */
-    private static final int DECLARES_MAX = 4;
+    private static final int MAX_DECLARE_ATTEMPTS = 4;
 
     private final VhostName vhost;
     private final VhostServices services;
-    private final DefinitionSubmitter agreement;
-    private final ExclusiveQueues exclusive;
+    private final DefinitionSubmitter submitter;
+    private final ExclusiveQueues exclusiveQueues;
 
     QueueDeclarations(
-            VhostName vhost, VhostServices services, DefinitionSubmitter agreement, ExclusiveQueues exclusive) {
+            VhostName vhost, VhostServices services, DefinitionSubmitter submitter, ExclusiveQueues exclusiveQueues) {
         this.vhost = vhost;
         this.services = services;
-        this.agreement = agreement;
-        this.exclusive = exclusive;
+        this.submitter = submitter;
+        this.exclusiveQueues = exclusiveQueues;
     }
 
     /**
      * Declares a queue. A client that has lost its connection declares its exclusive queues again at once, while those of
      * the lost connection are still being deleted. The declaration waits for that.
      */
-    CompletionStage<DeclaredQueue> declare(QueueDeclaration asked, String owner) {
-        CompletableFuture<?> deletion = exclusive.deletion(name(asked));
+    CompletionStage<DeclaredQueue> declare(QueueDeclaration requested, String owner) {
+        CompletableFuture<?> deletion = exclusiveQueues.pendingDeletion(name(requested));
         if (deletion == null) {
-            return declare(asked, owner, DECLARES_MAX);
+            return declare(requested, owner, MAX_DECLARE_ATTEMPTS);
         }
-        CompletableFuture<Boolean> over = new CompletableFuture<>();
-        Cancellable limit = services.timers().schedule(() -> over.complete(false), DELETION_NANOS_MAX);
-        deletion.whenComplete((result, fault) -> over.complete(true));
-        return over.thenCompose(isDeleted -> {
-            limit.cancel();
-            return declare(asked, owner, DECLARES_MAX);
+        CompletableFuture<Boolean> waitEnded = new CompletableFuture<>();
+        Cancellable timeout = services.timers().schedule(() -> waitEnded.complete(false), DELETION_TIMEOUT_NANOS);
+        deletion.whenComplete((result, error) -> waitEnded.complete(true));
+        return waitEnded.thenCompose(isDeleted -> {
+            timeout.cancel();
+            return declare(requested, owner, MAX_DECLARE_ATTEMPTS);
         });
     }
 
@@ -78,15 +78,15 @@ final class QueueDeclarations {
      * Declares the queue again if it disappears while its counts are asked for, as a transient queue does with its
      * node. Another client may have declared it anew by then.
      */
-    private CompletionStage<DeclaredQueue> declare(QueueDeclaration asked, String owner, int left) {
+    private CompletionStage<DeclaredQueue> declare(QueueDeclaration requested, String owner, int attemptsLeft) {
         if (isStale()) {
-            return whenCurrent().thenCompose(current -> declare(asked, owner, left));
+            return whenCurrent().thenCompose(current -> declare(requested, owner, attemptsLeft));
         }
-        QueueHandle before = services.queues().find(name(asked));
-        return declareOnce(asked, owner).exceptionallyCompose(fault -> {
-            return left > 1 && isNotFound(fault) && isGone(name(asked), before)
-                    ? declare(asked, owner, left - 1)
-                    : failed(DefinitionSubmitter.asRefusal(fault));
+        QueueHandle previousHandle = services.queues().find(name(requested));
+        return declareOnce(requested, owner).exceptionallyCompose(error -> {
+            return attemptsLeft > 1 && isNotFound(error) && isDeletedOrReplaced(name(requested), previousHandle)
+                    ? declare(requested, owner, attemptsLeft - 1)
+                    : failed(DefinitionSubmitter.translate(error));
         });
     }
 
@@ -99,75 +99,78 @@ final class QueueDeclarations {
         return DefinitionSubmitter.whenCurrent(services.definitions());
     }
 
-    private boolean isGone(QueueName name, @Nullable QueueHandle before) {
+    private boolean isDeletedOrReplaced(QueueName name, @Nullable QueueHandle previousHandle) {
         return services.definitions().image().queue(name) == null
-                || !Objects.equals(before, services.queues().find(name));
+                || !Objects.equals(previousHandle, services.queues().find(name));
     }
 
-    /** Compares a declaration with the queue that exists, and never creates one: then it fails with {@code ifNew}. */
-    CompletionStage<DeclaredQueue> declareExisting(QueueDeclaration asked, String owner, RuntimeException ifNew) {
+    /** Compares a declaration with the queue that exists, and never creates one: then it fails with {@code errorIfAbsent}. */
+    CompletionStage<DeclaredQueue> declareExisting(
+            QueueDeclaration requested, String owner, RuntimeException errorIfAbsent) {
         if (isStale()) {
-            return whenCurrent().thenCompose(current -> declareExisting(asked, owner, ifNew));
+            return whenCurrent().thenCompose(current -> declareExisting(requested, owner, errorIfAbsent));
         }
-        QueueDefinition queue = definition(asked);
-        QueueOwner holder = asked.isExclusive() ? owner(owner) : null;
-        return known(queue.name()).thenCompose(image -> {
+        QueueDefinition queue = definition(requested);
+        QueueOwner queueOwner = requested.isExclusive() ? parseOwner(owner) : null;
+        return imageForQueue(queue.name()).thenCompose(image -> {
             QueueDefinition current = image.queue(queue.name());
             return current == null
-                    ? failed(ifNew)
-                    : declareAgain(current, queue, Objects.equals(image.owner(queue.name()), holder));
+                    ? failed(errorIfAbsent)
+                    : redeclare(current, queue, Objects.equals(image.owner(queue.name()), queueOwner));
         });
     }
 
-    private QueueName name(QueueDeclaration asked) {
-        return new QueueName(vhost, Names.withoutLineBreaks(asked.name()));
+    private QueueName name(QueueDeclaration requested) {
+        return new QueueName(vhost, Names.withoutLineBreaks(requested.name()));
     }
 
-    private QueueDefinition definition(QueueDeclaration asked) {
-        Map<String, Object> arguments = new HashMap<>(asked.arguments());
+    private QueueDefinition definition(QueueDeclaration requested) {
+        Map<String, Object> arguments = new HashMap<>(requested.arguments());
         String type = services.definitions().image().vhostSettings(vhost).defaultQueueType();
-        boolean isForAnyType =
-                asked.isDurable() && !asked.isExclusive() && !asked.isAutoDelete() && !isForCopies(asked);
-        if (type != null && isForAnyType) {
+        boolean usesDefaultType = requested.isDurable()
+                && !requested.isExclusive()
+                && !requested.isAutoDelete()
+                && !isStandbyQueue(requested);
+        if (type != null && usesDefaultType) {
             arguments.putIfAbsent("x-queue-type", type);
         }
         return new QueueDefinition(
-                name(asked),
-                asked.isDurable() && !asked.isExclusive(), // an exclusive queue is deleted with its connection
-                asked.isExclusive(),
-                asked.isAutoDelete(),
+                name(requested),
+                requested.isDurable() && !requested.isExclusive(), // an exclusive queue is deleted with its connection
+                requested.isExclusive(),
+                requested.isAutoDelete(),
                 Collections.unmodifiableMap(arguments));
     }
 
-    private CompletionStage<DeclaredQueue> declareOnce(QueueDeclaration asked, String owner) {
-        QueueName name = name(asked);
-        if (Names.isReserved(name.value()) && !asked.isServerNamed() && !isForCopies(asked)) {
+    private CompletionStage<DeclaredQueue> declareOnce(QueueDeclaration requested, String owner) {
+        QueueName name = name(requested);
+        if (Names.isReserved(name.value()) && !requested.isServerNamed() && !isStandbyQueue(requested)) {
             return refused(Kind.ACCESS_REFUSED, "queue name '" + name.value() + "' contains reserved prefix 'amq.*'");
         }
-        QueueOwner holder = asked.isExclusive() ? owner(owner) : null;
-        if (asked.isExclusive() && holder == null) {
+        QueueOwner queueOwner = requested.isExclusive() ? parseOwner(owner) : null;
+        if (requested.isExclusive() && queueOwner == null) {
             return refused(Kind.PRECONDITION_FAILED, "only a connection can declare an exclusive queue");
         }
-        QueueDefinition queue = definition(asked);
+        QueueDefinition queue = definition(requested);
         DefinitionsImage image = services.definitions().image();
         QueueDefinition current = image.queue(name);
         if (current != null) {
-            return declareAgain(current, queue, Objects.equals(image.owner(name), holder));
+            return redeclare(current, queue, Objects.equals(image.owner(name), queueOwner));
         }
         if (isStreamProbe(queue) && !owner.isEmpty()) {
-            return CompletableFuture.completedFuture(new DeclaredQueue(name, NOTHING));
+            return CompletableFuture.completedFuture(new DeclaredQueue(name, ZERO_COUNTS));
         }
-        Optional<String> fault = QueueArguments.fault(queue);
-        if (fault.isPresent()) {
-            return refused(Kind.PRECONDITION_FAILED, fault.get());
+        Optional<String> error = QueueArguments.validate(queue);
+        if (error.isPresent()) {
+            return refused(Kind.PRECONDITION_FAILED, error.get());
         }
-        CompletionStage<Outcome> agreed = agreement.on(new DefinitionChange.DeclareQueue(queue, holder));
-        if (holder != null) {
-            exclusive.declaring(owner, name, agreed);
+        CompletionStage<Outcome> submitted = submitter.submit(new DefinitionChange.DeclareQueue(queue, queueOwner));
+        if (queueOwner != null) {
+            exclusiveQueues.trackDeclaration(owner, name, submitted);
         }
-        return agreed.thenCompose(outcome -> outcome.kind() == Outcome.Kind.CREATED
-                ? services.queues().ready(name).thenApply(nothing -> new DeclaredQueue(name, NOTHING))
-                : counted(name));
+        return submitted.thenCompose(outcome -> outcome.kind() == Outcome.Kind.CREATED
+                ? services.queues().whenReady(name).thenApply(ignored -> new DeclaredQueue(name, ZERO_COUNTS))
+                : withCounts(name));
     }
 
     /**
@@ -179,81 +182,81 @@ final class QueueDeclarations {
                 && "stream".equals(queue.arguments().get("x-queue-type"));
     }
 
-    private static boolean isForCopies(QueueDeclaration asked) {
-        return QueueKind.of(asked.name()) == QueueKind.STANDBY
-                && asked.isDurable()
-                && !asked.isExclusive()
-                && !asked.isAutoDelete();
+    private static boolean isStandbyQueue(QueueDeclaration requested) {
+        return QueueKind.of(requested.name()) == QueueKind.STANDBY
+                && requested.isDurable()
+                && !requested.isExclusive()
+                && !requested.isAutoDelete();
     }
 
-    private CompletionStage<DeclaredQueue> declareAgain(
-            QueueDefinition current, QueueDefinition asked, boolean isSameOwner) {
-        String difference = EquivalenceCheck.difference(current, asked);
+    private CompletionStage<DeclaredQueue> redeclare(
+            QueueDefinition current, QueueDefinition requested, boolean isSameOwner) {
+        String difference = EquivalenceCheck.findDifference(current, requested);
         if (isSameOwner && difference == null) {
-            return propagated(counted(current.name()));
+            return afterPropagation(withCounts(current.name()));
         }
         CompletionStage<DeclaredQueue> refusal = isSameOwner && difference != null
                 ? refused(Kind.PRECONDITION_FAILED, difference)
-                : locked(current.name());
-        return current.isAutoDelete() ? unlessItEnds(current.name(), refusal) : refusal;
+                : queueLocked(current.name());
+        return current.isAutoDelete() ? refuseUnlessDeleted(current.name(), refusal) : refusal;
     }
 
     /**
      * The last consumer may have left this auto-delete queue just now. Then it answers no question, and fails once it is
      * deleted.
      */
-    private CompletionStage<DeclaredQueue> unlessItEnds(QueueName name, CompletionStage<DeclaredQueue> refusal) {
-        QueueHandle before = services.queues().find(name);
-        return counted(name)
-                .handle((there, fault) -> fault != null && isGone(name, before)
-                        ? DefinitionSubmitter.<DeclaredQueue>failed(DefinitionSubmitter.asRefusal(fault))
+    private CompletionStage<DeclaredQueue> refuseUnlessDeleted(QueueName name, CompletionStage<DeclaredQueue> refusal) {
+        QueueHandle previousHandle = services.queues().find(name);
+        return withCounts(name)
+                .handle((declared, error) -> error != null && isDeletedOrReplaced(name, previousHandle)
+                        ? DefinitionSubmitter.<DeclaredQueue>failed(DefinitionSubmitter.translate(error))
                         : refusal)
-                .thenCompose(answer -> answer);
+                .thenCompose(stage -> stage);
     }
 
-    CompletionStage<DeclaredQueue> inspect(QueueName name, String owner) {
+    CompletionStage<DeclaredQueue> declarePassive(QueueName name, String owner) {
         if (isStale()) {
-            return whenCurrent().thenCompose(current -> inspect(name, owner));
+            return whenCurrent().thenCompose(current -> declarePassive(name, owner));
         }
-        return propagated(open(name, owner).thenCompose(QueueHandle::counts))
+        return afterPropagation(open(name, owner).thenCompose(QueueHandle::counts))
                 .thenApply(counts -> new DeclaredQueue(name, counts))
-                .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
+                .exceptionallyCompose(error -> failed(DefinitionSubmitter.translate(error)));
     }
 
     /** Delays the response for an existing queue until every node routes to it. */
-    private <T> CompletionStage<T> propagated(CompletionStage<T> response) {
-        return response.thenCompose(value -> agreement.unchanged().thenApply(done -> value));
+    private <T> CompletionStage<T> afterPropagation(CompletionStage<T> response) {
+        return response.thenCompose(value -> submitter.awaitPropagation().thenApply(done -> value));
     }
 
-    private CompletionStage<DeclaredQueue> counted(QueueName name) {
-        return inspectAnyway(name).thenApply(counts -> new DeclaredQueue(name, counts));
+    private CompletionStage<DeclaredQueue> withCounts(QueueName name) {
+        return fetchCounts(name).thenApply(counts -> new DeclaredQueue(name, counts));
     }
 
-    private CompletionStage<QueueCounts> inspectAnyway(QueueName name) {
-        return handle(name)
+    private CompletionStage<QueueCounts> fetchCounts(QueueName name) {
+        return requireHandle(name)
                 .thenCompose(QueueHandle::counts)
-                .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
+                .exceptionallyCompose(error -> failed(DefinitionSubmitter.translate(error)));
     }
 
-    private CompletionStage<QueueHandle> handle(QueueName name) {
+    private CompletionStage<QueueHandle> requireHandle(QueueName name) {
         QueueHandle handle = services.queues().find(name);
-        return handle == null ? noQueue(name) : CompletableFuture.completedFuture(handle);
+        return handle == null ? queueNotFound(name) : CompletableFuture.completedFuture(handle);
     }
 
     CompletionStage<Long> delete(QueueName name, boolean isIfUnused, boolean isIfEmpty, String owner) {
-        return known(name).thenCompose(image -> {
+        return imageForQueue(name).thenCompose(image -> {
             if (image.queue(name) == null) {
                 return CompletableFuture.completedFuture(0L);
             }
             if (isLocked(image, name, owner)) {
-                return locked(name);
+                return queueLocked(name);
             }
             return countsBeforeDelete(name, isIfUnused || isIfEmpty)
-                    .thenCompose(counts -> deleteCounted(name, counts, isIfUnused, isIfEmpty));
+                    .thenCompose(counts -> deleteIfAllowed(name, counts, isIfUnused, isIfEmpty));
         });
     }
 
-    private CompletionStage<Long> deleteCounted(
+    private CompletionStage<Long> deleteIfAllowed(
             QueueName name, QueueCounts counts, boolean isIfUnused, boolean isIfEmpty) {
         if (isIfEmpty && counts.ready() > 0) {
             return refused(Kind.PRECONDITION_FAILED, "queue " + name + " not empty");
@@ -261,40 +264,40 @@ final class QueueDeclarations {
         if (isIfUnused && counts.consumers() > 0) {
             return refused(Kind.PRECONDITION_FAILED, "queue " + name + " in use");
         }
-        return agreement
-                .on(new DefinitionChange.DeleteQueue(name))
+        return submitter
+                .submit(new DefinitionChange.DeleteQueue(name))
                 .thenApply(outcome -> counts.ready())
-                .exceptionallyCompose(fault -> isNotFound(fault)
+                .exceptionallyCompose(error -> isNotFound(error)
                         ? CompletableFuture.completedFuture(0L)
-                        : failed(DefinitionSubmitter.asRefusal(fault)));
+                        : failed(DefinitionSubmitter.translate(error)));
     }
 
     /** A queue without a leader can be deleted, but not on conditions. */
     private CompletionStage<QueueCounts> countsBeforeDelete(QueueName name, boolean isConditional) {
-        CompletableFuture<QueueCounts> counts = inspectAnyway(name).toCompletableFuture();
+        CompletableFuture<QueueCounts> counts = fetchCounts(name).toCompletableFuture();
         if (!isConditional) {
             // The counts are only for the answer, which does not wait for a leader that may never come.
-            Cancellable limit = services.timers().schedule(() -> counts.complete(NOTHING), COUNTS_NANOS_MAX);
-            counts.whenComplete((known, fault) -> limit.cancel());
+            Cancellable timeout = services.timers().schedule(() -> counts.complete(ZERO_COUNTS), COUNTS_TIMEOUT_NANOS);
+            counts.whenComplete((fetched, error) -> timeout.cancel());
         }
-        return counts.exceptionallyCompose(fault -> {
-            if (!isNotFound(fault)) {
-                return failed(DefinitionSubmitter.asRefusal(fault));
+        return counts.exceptionallyCompose(error -> {
+            if (!isNotFound(error)) {
+                return failed(DefinitionSubmitter.translate(error));
             }
             return isConditional
                     ? refused(
                             Kind.PRECONDITION_FAILED,
                             "queue " + name + " has no leader: whether it is empty or used is not known")
-                    : CompletableFuture.completedFuture(NOTHING);
+                    : CompletableFuture.completedFuture(ZERO_COUNTS);
         });
     }
 
     CompletionStage<QueueHandle> open(QueueName name, String owner) {
-        return known(name).thenCompose(image -> {
+        return imageForQueue(name).thenCompose(image -> {
             if (image.queue(name) == null) {
-                return noQueue(name);
+                return queueNotFound(name);
             }
-            return isLocked(image, name, owner) ? locked(name) : handle(name);
+            return isLocked(image, name, owner) ? queueLocked(name) : requireHandle(name);
         });
     }
 
@@ -309,68 +312,71 @@ final class QueueDeclarations {
     /** Fails when the queue exists and belongs to another connection. */
     CompletionStage<Void> checkAccess(QueueName name, String owner) {
         return isLocked(services.definitions().image(), name, owner)
-                ? locked(name)
+                ? queueLocked(name)
                 : CompletableFuture.completedFuture(null);
     }
 
-    CompletionStage<Void> closeOwner(String owner) {
-        return exclusive
+    CompletionStage<Void> deleteExclusiveQueues(String owner) {
+        return exclusiveQueues
                 .remove(owner)
                 .thenCompose(names -> CompletableFuture.allOf(
-                        names.stream().map(name -> deleteWithOwner(name, owner)).toArray(CompletableFuture<?>[]::new)));
+                        names.stream().map(name -> deleteAndTrack(name, owner)).toArray(CompletableFuture<?>[]::new)));
     }
 
-    private CompletableFuture<?> deleteWithOwner(QueueName name, String owner) {
+    private CompletableFuture<?> deleteAndTrack(QueueName name, String owner) {
         CompletableFuture<?> done = deleteOrphan(name, owner);
-        exclusive.deleting(name, done);
+        exclusiveQueues.trackDeletion(name, done);
         return done;
     }
 
     private CompletableFuture<?> deleteOrphan(QueueName name, String owner) {
-        DefinitionSubmitter itself = new DefinitionSubmitter(services.definitions(), Definitions.BY_ITSELF);
+        DefinitionSubmitter internalSubmitter =
+                new DefinitionSubmitter(services.definitions(), Definitions.INTERNAL_AUTHOR);
         // A declare whose answer never came may still have been agreed: look at what is agreed now.
         return services.definitions()
-                .upToDate()
-                .thenCompose(image -> Objects.equals(image.owner(name), owner(owner)) && image.owner(name) != null
-                        ? itself.on(new DefinitionChange.DeleteQueue(name)).thenApply(outcome -> true)
+                .fetchLatest()
+                .thenCompose(image -> Objects.equals(image.owner(name), parseOwner(owner)) && image.owner(name) != null
+                        ? internalSubmitter
+                                .submit(new DefinitionChange.DeleteQueue(name))
+                                .thenApply(outcome -> true)
                         : CompletableFuture.completedFuture(true))
-                .exceptionallyCompose(fault -> {
-                    if (isNotFound(fault)) {
+                .exceptionallyCompose(error -> {
+                    if (isNotFound(error)) {
                         return CompletableFuture.completedFuture(true);
                     }
-                    CompletableFuture<Boolean> later = new CompletableFuture<>();
+                    CompletableFuture<Boolean> retry = new CompletableFuture<>();
                     services.timers()
-                            .schedule(() -> deleteOrphan(name, owner).thenRun(() -> later.complete(true)), RETRY_NANOS);
-                    return later;
+                            .schedule(() -> deleteOrphan(name, owner).thenRun(() -> retry.complete(true)), RETRY_NANOS);
+                    return retry;
                 })
                 .toCompletableFuture();
     }
 
     /** The image, caught up with the cluster once if it lacks the queue. */
-    private CompletionStage<DefinitionsImage> known(QueueName name) {
+    private CompletionStage<DefinitionsImage> imageForQueue(QueueName name) {
         DefinitionsImage image = services.definitions().image();
         return image.queue(name) != null
                 ? CompletableFuture.completedFuture(image)
                 : services.definitions()
-                        .upToDate()
-                        .exceptionallyCompose(fault -> failed(DefinitionSubmitter.asRefusal(fault)));
+                        .fetchLatest()
+                        .exceptionallyCompose(error -> failed(DefinitionSubmitter.translate(error)));
     }
 
-    private static boolean isNotFound(Throwable fault) {
-        return DefinitionSubmitter.asRefusal(fault) instanceof BrokerException refusal
+    private static boolean isNotFound(Throwable error) {
+        return DefinitionSubmitter.translate(error) instanceof BrokerException refusal
                 && refusal.kind() == Kind.NOT_FOUND;
     }
 
     private static boolean isLocked(DefinitionsImage image, QueueName name, String owner) {
-        QueueOwner holder = image.owner(name);
-        return holder != null && !holder.equals(owner(owner));
+        QueueOwner queueOwner = image.owner(name);
+        return queueOwner != null && !queueOwner.equals(parseOwner(owner));
     }
 
-    private static @Nullable QueueOwner owner(String owner) {
+    private static @Nullable QueueOwner parseOwner(String owner) {
         return owner.isEmpty() ? null : QueueOwner.parse(owner);
     }
 
-    private static <T> CompletionStage<T> locked(QueueName name) {
+    private static <T> CompletionStage<T> queueLocked(QueueName name) {
         return refused(
                 Kind.RESOURCE_LOCKED,
                 "cannot obtain exclusive access to locked queue " + name
@@ -378,7 +384,7 @@ final class QueueDeclarations {
                         + " not match that of the original declaration.");
     }
 
-    private static <T> CompletionStage<T> noQueue(QueueName name) {
+    private static <T> CompletionStage<T> queueNotFound(QueueName name) {
         return refused(Kind.NOT_FOUND, "no queue " + name);
     }
 }

@@ -19,7 +19,7 @@ public interface QueueDirectory {
      * Completes when the leader of a new queue accepts publishes, or after some seconds; never fails. Earlier publishes
      * would wait for the leader and be sent twice.
      */
-    default CompletionStage<?> ready(QueueName name) {
+    default CompletionStage<?> whenReady(QueueName name) {
         return CompletableFuture.completedFuture(null);
     }
 }

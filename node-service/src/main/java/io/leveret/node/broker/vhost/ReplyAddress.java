@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplyAddress(int node, long number, String key) {
     /** The name from which a client consumes, and which it sends as reply_to, to use direct reply-to. */
-    public static final String NAME = "amq.rabbitmq.reply-to";
+    public static final String PSEUDO_QUEUE = "amq.rabbitmq.reply-to";
 
     static final int KEY_BYTES = 16;
-    private static final String PREFIX = NAME + ".";
-    private static final int PLACE_BYTES = Integer.BYTES + Long.BYTES;
-    private static final int PLACE_LETTERS = 16;
-    private static final int KEY_LETTERS = 22;
-    private static final int NAME_LETTERS = PREFIX.length() + PLACE_LETTERS + 1 + KEY_LETTERS;
+    private static final String PREFIX = PSEUDO_QUEUE + ".";
+    private static final int LOCATION_BYTES = Integer.BYTES + Long.BYTES;
+    private static final int LOCATION_CHARS = 16;
+    private static final int KEY_CHARS = 22;
+    private static final int NAME_CHARS = PREFIX.length() + LOCATION_CHARS + 1 + KEY_CHARS;
 
     /** Encodes random bytes as the key of an address. */
     static String key(byte[] random) {
@@ -33,30 +33,30 @@ public record ReplyAddress(int node, long number, String key) {
 
     /** The routing key for replies to this address. */
     public String name() {
-        byte[] place =
-                ByteBuffer.allocate(PLACE_BYTES).putInt(node).putLong(number).array();
-        return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(place) + "." + key;
+        byte[] location =
+                ByteBuffer.allocate(LOCATION_BYTES).putInt(node).putLong(number).array();
+        return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(location) + "." + key;
     }
 
     /** Whether the name is reserved for direct reply-to, so that no queue can have it. */
-    public static boolean isKept(String name) {
-        return name.startsWith(NAME);
+    public static boolean isReserved(String name) {
+        return name.startsWith(PSEUDO_QUEUE);
     }
 
     /** Parses the name of an address; null if it is not one. */
     public static @Nullable ReplyAddress parse(String name) {
-        if (name.length() != NAME_LETTERS || !name.startsWith(PREFIX)) {
+        if (name.length() != NAME_CHARS || !name.startsWith(PREFIX)) {
             return null;
         }
-        int dot = PREFIX.length() + PLACE_LETTERS;
+        int dot = PREFIX.length() + LOCATION_CHARS;
         if (name.charAt(dot) != '.') {
             return null;
         }
         try {
-            ByteBuffer place = ByteBuffer.wrap(Base64.getUrlDecoder().decode(name.substring(PREFIX.length(), dot)));
+            ByteBuffer location = ByteBuffer.wrap(Base64.getUrlDecoder().decode(name.substring(PREFIX.length(), dot)));
             // Padding among the letters makes the place shorter.
-            return place.remaining() == PLACE_BYTES
-                    ? new ReplyAddress(place.getInt(), place.getLong(), name.substring(dot + 1))
+            return location.remaining() == LOCATION_BYTES
+                    ? new ReplyAddress(location.getInt(), location.getLong(), name.substring(dot + 1))
                     : null;
         } catch (IllegalArgumentException e) {
             return null;

@@ -24,7 +24,7 @@ public interface ReplyRoutes {
      * answer follows, now or later: when the message has left this node, or was dropped. Until then it counts against
      * the bound of the publisher.
      */
-    void deliver(Publisher publisher, long number, ReplyAddress to, Message message);
+    void deliver(Publisher publisher, long number, ReplyAddress address, Message message);
 
     /** Whether the channel is open, as far as this node can find out. The stage never fails. */
     CompletionStage<Boolean> isOpen(ReplyAddress address);

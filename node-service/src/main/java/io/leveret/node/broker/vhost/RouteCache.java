@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The exchanges that this node has routed through, with the routes of earlier messages. All of it belongs to one image of
- * the definitions, and is dropped with it. Any thread. Bound: {@link #BYTES_MAX} of routes for all vhosts together; beyond
+ * the definitions, and is dropped with it. Any thread. Bound: {@link #MAX_BYTES} of routes for all vhosts together; beyond
  * that the cache begins again.
  */
 final class RouteCache {
     /** About 40,000 routes to one queue each. */
-    static final long BYTES_MAX = 8 << 20;
+    static final long MAX_BYTES = 8 << 20;
 
     private static final int ROUTE_BYTES = 130;
     private static final int QUEUE_BYTES = 32;
@@ -66,10 +66,10 @@ final class RouteCache {
     }
 
     private @Nullable Entry find(VhostName vhost, String name, Generation generation) {
-        Map<String, Entry> ofVhost = generation.entries.get(vhost);
-        Entry known = ofVhost == null ? null : ofVhost.get(name);
-        if (known != null) {
-            return known;
+        Map<String, Entry> vhostEntries = generation.entries.get(vhost);
+        Entry cached = vhostEntries == null ? null : vhostEntries.get(name);
+        if (cached != null) {
+            return cached;
         }
         DefinitionsImage image = generation.image;
         // The name of an alternate or dead-letter exchange may be invalid.
@@ -77,20 +77,20 @@ final class RouteCache {
         if (definition == null) {
             return null;
         }
-        Entry fresh = new Entry(
+        Entry newEntry = new Entry(
                 generation,
-                new Exchange(definition, alternate(definition, image), image.bindingsFrom(definition.name())));
+                new Exchange(definition, alternateExchange(definition, image), image.bindingsFrom(definition.name())));
         generation
                 .entries
-                .computeIfAbsent(vhost, first -> new ConcurrentHashMap<>())
-                .put(name, fresh);
-        return fresh;
+                .computeIfAbsent(vhost, key -> new ConcurrentHashMap<>())
+                .put(name, newEntry);
+        return newEntry;
     }
 
-    private @Nullable String alternate(ExchangeDefinition definition, DefinitionsImage image) {
+    private @Nullable String alternateExchange(ExchangeDefinition definition, DefinitionsImage image) {
         return definition.arguments().get(PolicyKeys.ALTERNATE_EXCHANGE) instanceof String argument
                 ? argument
-                : policies.forExchange(image, definition.name()).text(PolicyKeys.ALTERNATE_EXCHANGE);
+                : policies.forExchange(image, definition.name()).stringValue(PolicyKeys.ALTERNATE_EXCHANGE);
     }
 
     /** Routes a message, and remembers the result if it holds for others. */
@@ -107,19 +107,20 @@ final class RouteCache {
             }
         }
         String key = keys.routingKeys().get(0);
-        if (result.basis() == RouteDependency.NOTHING) {
-            entry.forAnyKey = queues;
-            count(entry.generation, "", queues);
-        } else if (result.basis() == RouteDependency.KEYS && keys.routingKeys().size() == 1) {
+        if (result.dependency() == RouteDependency.NOTHING) {
+            entry.keyIndependentRoute = queues;
+            addToSize(entry.generation, "", queues);
+        } else if (result.dependency() == RouteDependency.KEYS
+                && keys.routingKeys().size() == 1) {
             entry.byKey.put(key, queues);
-            count(entry.generation, key, queues);
+            addToSize(entry.generation, key, queues);
         }
         return queues;
     }
 
-    private void count(Generation generation, String key, List<QueueName> queues) {
+    private void addToSize(Generation generation, String key, List<QueueName> queues) {
         long bytes = ROUTE_BYTES + (long) Character.BYTES * key.length() + (long) QUEUE_BYTES * queues.size();
-        if (generation.bytes.addAndGet(bytes) > BYTES_MAX) {
+        if (generation.bytes.addAndGet(bytes) > MAX_BYTES) {
             clear();
         }
     }
@@ -129,7 +130,7 @@ final class RouteCache {
         private final Generation generation;
         private final Exchange exchange;
         private final Map<String, List<QueueName>> byKey = new ConcurrentHashMap<>();
-        private volatile @Nullable List<QueueName> forAnyKey;
+        private volatile @Nullable List<QueueName> keyIndependentRoute;
 
         private Entry(Generation generation, Exchange exchange) {
             this.generation = generation;
@@ -142,9 +143,9 @@ final class RouteCache {
 
         /** The cached route for this routing key; null if there is none. */
         @Nullable
-        List<QueueName> known(String routingKey) {
-            List<QueueName> always = forAnyKey;
-            return always != null ? always : byKey.get(routingKey);
+        List<QueueName> cachedRoute(String routingKey) {
+            List<QueueName> route = keyIndependentRoute;
+            return route != null ? route : byKey.get(routingKey);
         }
     }
 }

@@ -17,7 +17,7 @@ public record RoutedMessage(Message message, List<QueueHandle> queues, List<Repl
     }
 
     /** How many queues and channels get the message. Each answers once. */
-    public int receivers() {
+    public int destinationCount() {
         return queues.size() + replies.size();
     }
 
@@ -32,7 +32,7 @@ public record RoutedMessage(Message message, List<QueueHandle> queues, List<Repl
     }
 
     /** Another message to the same targets. */
-    public RoutedMessage with(Message other) {
+    public RoutedMessage withMessage(Message other) {
         return new RoutedMessage(other, queues, replies);
     }
 }

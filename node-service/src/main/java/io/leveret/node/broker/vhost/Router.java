@@ -25,18 +25,18 @@ import org.jspecify.annotations.Nullable;
  * each time, since a queue that was deleted and declared again has another.
  */
 final class Router {
-    private static final String BCC_FLAG = "bcc_keys";
+    private static final String BCC_FEATURE_FLAG = "bcc_keys";
 
     private final VhostName vhost;
     private final VhostServices services;
-    private final RouteCache routes;
-    private final QueueName copies;
+    private final RouteCache routeCache;
+    private final QueueName standbyQueueName;
 
-    Router(VhostName vhost, VhostServices services, RouteCache routes) {
+    Router(VhostName vhost, VhostServices services, RouteCache routeCache) {
         this.vhost = vhost;
         this.services = services;
-        this.routes = routes;
-        this.copies = new QueueName(vhost, QueueKind.STANDBY_NAME);
+        this.routeCache = routeCache;
+        this.standbyQueueName = new QueueName(vhost, QueueKind.STANDBY_NAME);
     }
 
     Definitions definitions() {
@@ -46,46 +46,47 @@ final class Router {
     /**
      * Finds the destinations of a message.
      *
-     * @param isFromOutside whether internal exchanges refuse it
+     * @param rejectInternal whether internal exchanges refuse it
      */
-    RoutedMessage route(Message message, DefinitionsImage image, boolean isFromOutside) {
-        boolean hasCopies = CcHeaders.mayBeIn(message.header());
+    RoutedMessage route(Message message, DefinitionsImage image, boolean rejectInternal) {
+        boolean mayHaveCcHeaders = CcHeaders.mayBePresentIn(message.header());
         if (message.exchange().isEmpty()) {
-            return hasCopies ? routeCopies(message, null) : toQueue(message);
+            return mayHaveCcHeaders ? routeWithCcHeaders(message, null) : routeByDefaultExchange(message);
         }
-        RouteCache.Entry entry = routes.find(vhost, message.exchange(), image);
+        RouteCache.Entry entry = routeCache.find(vhost, message.exchange(), image);
         if (entry == null) {
             throw new BrokerException(
                     Kind.NOT_FOUND, "no exchange '" + message.exchange() + "' in vhost '" + vhost + "'");
         }
-        if (isFromOutside && entry.exchange().definition().isInternal()) {
+        if (rejectInternal && entry.exchange().definition().isInternal()) {
             throw new BrokerException(
                     Kind.ACCESS_REFUSED,
                     "cannot publish to internal exchange "
                             + entry.exchange().definition().name());
         }
-        if (hasCopies) {
-            return routeCopies(message, entry);
+        if (mayHaveCcHeaders) {
+            return routeWithCcHeaders(message, entry);
         }
-        List<QueueName> queues = entry.known(message.routingKey());
+        List<QueueName> queues = entry.cachedRoute(message.routingKey());
         if (queues == null) {
             MessageProperties properties = MessageProperties.of(message);
-            queues = routes.route(
+            queues = routeCache.route(
                     entry, new RoutingInput(List.of(message.routingKey()), properties.headers(), properties));
         }
-        return new RoutedMessage(message, handles(queues));
+        return new RoutedMessage(message, resolveHandles(queues));
     }
 
     /** Adds the queue of copies, if the vhost has one and the message reaches a durable queue. */
-    RoutedMessage withCopy(RoutedMessage routed) {
-        QueueHandle copy = routed.queues().isEmpty() ? null : services.queues().find(copies);
-        if (copy == null
-                || routed.queues().contains(copy)
+    RoutedMessage withStandbyQueue(RoutedMessage routed) {
+        QueueHandle standbyQueue =
+                routed.queues().isEmpty() ? null : services.queues().find(standbyQueueName);
+        if (standbyQueue == null
+                || routed.queues().contains(standbyQueue)
                 || routed.queues().stream().noneMatch(this::isDurable)) {
             return routed;
         }
         List<QueueHandle> queues = new ArrayList<>(routed.queues());
-        queues.add(copy);
+        queues.add(standbyQueue);
         return new RoutedMessage(routed.message(), queues, routed.replies());
     }
 
@@ -95,28 +96,28 @@ final class Router {
     }
 
     /** The current handles of the queues to which a message was routed. */
-    RoutedMessage current(RoutedMessage earlier) {
+    RoutedMessage refreshHandles(RoutedMessage earlier) {
         return new RoutedMessage(
                 earlier.message(),
-                handles(earlier.queues().stream().map(QueueHandle::name).toList()),
+                resolveHandles(earlier.queues().stream().map(QueueHandle::name).toList()),
                 earlier.replies());
     }
 
     /** Routes a message of the default exchange to the queue with the name of its routing key. */
-    private RoutedMessage toQueue(Message message) {
+    private RoutedMessage routeByDefaultExchange(Message message) {
         QueueHandle handle = MessageRouter.isAddressable(message.routingKey())
                 ? services.queues().find(name(message.routingKey()))
                 : null;
         return handle == null
-                ? new RoutedMessage(message, List.of(), replies(List.of(message.routingKey())))
+                ? new RoutedMessage(message, List.of(), replyAddresses(List.of(message.routingKey())))
                 : new RoutedMessage(message, List.of(handle));
     }
 
-    private RoutedMessage routeCopies(Message message, RouteCache.@Nullable Entry entry) {
+    private RoutedMessage routeWithCcHeaders(Message message, RouteCache.@Nullable Entry entry) {
         MessageProperties properties = MessageProperties.of(message);
         Map<String, @Nullable Object> headers = properties.headers();
-        CcHeaders.fault(headers).ifPresent(fault -> {
-            throw new BrokerException(Kind.PRECONDITION_FAILED, fault);
+        CcHeaders.validate(headers).ifPresent(error -> {
+            throw new BrokerException(Kind.PRECONDITION_FAILED, error);
         });
         List<String> keys = CcHeaders.routingKeys(message.routingKey(), headers);
         List<QueueName> queues = entry == null
@@ -125,34 +126,34 @@ final class Router {
                                 .filter(MessageRouter::isAddressable)
                                 .map(this::name)
                                 .toList()
-                : routes.route(entry, new RoutingInput(keys, headers, properties));
+                : routeCache.route(entry, new RoutingInput(keys, headers, properties));
         // A node of an earlier release would show BCC to consumers. None reads a delayed message.
-        boolean isKept =
-                services.definitions().image().internal().featureFlags().contains(BCC_FLAG)
-                        || queues.stream().allMatch(each -> QueueKind.of(each) == QueueKind.DELAY);
+        boolean keepBcc =
+                services.definitions().image().internal().featureFlags().contains(BCC_FEATURE_FLAG)
+                        || queues.stream().allMatch(queue -> QueueKind.of(queue) == QueueKind.DELAY);
         return new RoutedMessage(
-                isKept ? message : CcHeaders.shown(message),
-                handles(queues),
-                entry == null ? replies(keys) : List.of());
+                keepBcc ? message : CcHeaders.withoutBcc(message),
+                resolveHandles(queues),
+                entry == null ? replyAddresses(keys) : List.of());
     }
 
     /** The reply addresses among the routing keys. */
-    private static List<ReplyAddress> replies(List<String> keys) {
-        List<ReplyAddress> found = List.of();
+    private static List<ReplyAddress> replyAddresses(List<String> keys) {
+        List<ReplyAddress> addresses = List.of();
         for (String key : keys) {
-            ReplyAddress address = ReplyAddress.isKept(key) ? ReplyAddress.parse(key) : null;
+            ReplyAddress address = ReplyAddress.isReserved(key) ? ReplyAddress.parse(key) : null;
             if (address != null) {
-                found = found.isEmpty() ? new ArrayList<>() : found;
-                found.add(address);
+                addresses = addresses.isEmpty() ? new ArrayList<>() : addresses;
+                addresses.add(address);
             }
         }
-        return found;
+        return addresses;
     }
 
-    private List<QueueHandle> handles(List<QueueName> queues) {
+    private List<QueueHandle> resolveHandles(List<QueueName> queues) {
         if (queues.size() == 1) {
-            QueueHandle only = services.queues().find(queues.get(0));
-            return only == null ? List.of() : List.of(only);
+            QueueHandle singleHandle = services.queues().find(queues.get(0));
+            return singleHandle == null ? List.of() : List.of(singleHandle);
         }
         List<QueueHandle> handles = new ArrayList<>(queues.size());
         for (QueueName queue : queues) {

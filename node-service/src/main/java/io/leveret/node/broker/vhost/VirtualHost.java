@@ -38,52 +38,56 @@ public final class VirtualHost {
 
     private final VhostName name;
     private final VhostServices services;
-    private final LongAdder declares;
+    private final LongAdder declareCount;
     private final Router router;
     private final PolicyMatcherCache policies;
     private final Firehose firehose;
-    private final ExclusiveQueues exclusive;
+    private final ExclusiveQueues exclusiveQueues;
     private final QueueDeclarations queues;
     private final ExchangeDeclarations exchanges;
 
     /**
      * Creates a vhost.
      *
-     * @param declares counts the declarations of queues
+     * @param declareCount counts the declarations of queues
      */
     VirtualHost(
-            VhostName name, VhostServices services, LongAdder declares, InternalPublisher notices, RouteCache routes) {
+            VhostName name,
+            VhostServices services,
+            LongAdder declareCount,
+            InternalPublisher tracePublisher,
+            RouteCache routeCache) {
         this.name = name;
         this.services = services;
-        this.declares = declares;
-        this.router = new Router(name, services, routes);
+        this.declareCount = declareCount;
+        this.router = new Router(name, services, routeCache);
         this.policies = new PolicyMatcherCache();
         this.firehose = new Firehose(
                 services.publishing().node(),
                 name,
                 services.definitions(),
-                message -> notices.publish(path(PublishSource.NOTICE), message));
-        this.exclusive = new ExclusiveQueues(services.definitions());
-        DefinitionSubmitter agreement = new DefinitionSubmitter(services.definitions(), Definitions.BY_ITSELF);
-        this.queues = new QueueDeclarations(name, services, agreement, exclusive);
-        this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), agreement);
+                message -> tracePublisher.publish(publishPath(PublishSource.NOTICE), message));
+        this.exclusiveQueues = new ExclusiveQueues(services.definitions());
+        DefinitionSubmitter submitter = new DefinitionSubmitter(services.definitions(), Definitions.INTERNAL_AUTHOR);
+        this.queues = new QueueDeclarations(name, services, submitter, exclusiveQueues);
+        this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), submitter);
     }
 
-    private VirtualHost(VirtualHost same, String author) {
-        this.name = same.name;
-        this.services = same.services;
-        this.declares = same.declares;
-        this.router = same.router;
-        this.policies = same.policies;
-        this.firehose = same.firehose;
-        this.exclusive = same.exclusive;
-        DefinitionSubmitter agreement = new DefinitionSubmitter(services.definitions(), author);
-        this.queues = new QueueDeclarations(name, services, agreement, exclusive);
-        this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), agreement);
+    private VirtualHost(VirtualHost original, String author) {
+        this.name = original.name;
+        this.services = original.services;
+        this.declareCount = original.declareCount;
+        this.router = original.router;
+        this.policies = original.policies;
+        this.firehose = original.firehose;
+        this.exclusiveQueues = original.exclusiveQueues;
+        DefinitionSubmitter submitter = new DefinitionSubmitter(services.definitions(), author);
+        this.queues = new QueueDeclarations(name, services, submitter, exclusiveQueues);
+        this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), submitter);
     }
 
     /** The same vhost. Events name this author for what is declared and deleted through it. */
-    public VirtualHost by(String author) {
+    public VirtualHost asUser(String author) {
         return new VirtualHost(this, author);
     }
 
@@ -100,36 +104,43 @@ public final class VirtualHost {
     }
 
     /** The path for messages that the broker or its operator publishes. */
-    public PublishPath path(PublishSource way) {
-        return new PublishPath(way, name, router, firehose, services.publishing(), null);
+    public PublishPath publishPath(PublishSource source) {
+        return new PublishPath(source, name, router, firehose, services.publishing(), null);
     }
 
     /** The path for the messages of a user, which count in the totals of the node. */
-    public PublishPath path(PublishSource way, PermissionChecker rights, Supplier<Firehose.TraceContext> tap) {
-        return path(way, rights, tap, services.publishing().totals());
+    public PublishPath publishPath(
+            PublishSource source, PermissionChecker permissionChecker, Supplier<Firehose.TraceContext> traceContext) {
+        return publishPath(
+                source, permissionChecker, traceContext, services.publishing().totals());
     }
 
     /** The path for a publisher that has its own counters. */
-    public PublishPath path(
-            PublishSource way,
-            PermissionChecker rights,
-            Supplier<Firehose.TraceContext> tap,
-            PublishServices.PublishRecorder counts) {
+    public PublishPath publishPath(
+            PublishSource source,
+            PermissionChecker permissionChecker,
+            Supplier<Firehose.TraceContext> traceContext,
+            PublishServices.PublishRecorder publishRecorder) {
         return new PublishPath(
-                way, name, router, firehose, services.publishing(), new PublishPath.UserContext(rights, tap, counts));
+                source,
+                name,
+                router,
+                firehose,
+                services.publishing(),
+                new PublishPath.UserContext(permissionChecker, traceContext, publishRecorder));
     }
 
     /**
      * Updates an earlier result. Queues that were deleted since then are missing, and a queue that was declared again
      * is the new one.
      */
-    public RoutedMessage current(RoutedMessage earlier) {
-        return router.current(earlier);
+    public RoutedMessage refreshHandles(RoutedMessage earlier) {
+        return router.refreshHandles(earlier);
     }
 
     /** Completes when this node has applied everything that the cluster had agreed on before this call. */
-    public CompletionStage<Void> upToDate() {
-        return DefinitionSubmitter.withRefusal(services.definitions().upToDate());
+    public CompletionStage<Void> catchUp() {
+        return DefinitionSubmitter.translateFailure(services.definitions().fetchLatest());
     }
 
     /** Whether this node's definitions include every change that any node has acknowledged. */
@@ -151,17 +162,19 @@ public final class VirtualHost {
     /**
      * Declares a queue for a user who may not be allowed to create it.
      *
-     * @param ifNew the failure if there is no such queue; null if the user may create it
+     * @param errorIfAbsent the failure if there is no such queue; null if the user may create it
      */
     public CompletionStage<DeclaredQueue> declareQueue(
-            QueueDeclaration declaration, String owner, @Nullable RuntimeException ifNew) {
-        declares.increment();
-        return ifNew == null ? queues.declare(declaration, owner) : queues.declareExisting(declaration, owner, ifNew);
+            QueueDeclaration declaration, String owner, @Nullable RuntimeException errorIfAbsent) {
+        declareCount.increment();
+        return errorIfAbsent == null
+                ? queues.declare(declaration, owner)
+                : queues.declareExisting(declaration, owner, errorIfAbsent);
     }
 
     /** Handles a passive queue.declare. */
-    public CompletionStage<DeclaredQueue> inspectQueue(String queue, String owner) {
-        return queues.inspect(queueName(queue), owner);
+    public CompletionStage<DeclaredQueue> declareQueuePassive(String queue, String owner) {
+        return queues.declarePassive(queueName(queue), owner);
     }
 
     /**
@@ -181,7 +194,7 @@ public final class VirtualHost {
     public CompletionStage<Long> purge(String queue, String owner) {
         return openQueue(queue, owner)
                 .thenCompose(QueueHandle::purge)
-                .exceptionallyCompose(fault -> DefinitionSubmitter.failed(DefinitionSubmitter.asRefusal(fault)));
+                .exceptionallyCompose(error -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(error)));
     }
 
     /** Finds a queue for a consumer or for basic.get. */
@@ -215,13 +228,13 @@ public final class VirtualHost {
                     BrokerException.Kind.ACCESS_REFUSED, "cannot bind internal queue " + queueName(queue));
         }
         return queues.checkAccess(queueName(queue), owner)
-                .thenCompose(nothing -> exchanges.bind(binding(exchange, Kind.QUEUE, queue, bindingKey, arguments)));
+                .thenCompose(ignored -> exchanges.bind(binding(exchange, Kind.QUEUE, queue, bindingKey, arguments)));
     }
 
     public CompletionStage<Void> unbindQueue(
             String queue, String exchange, String bindingKey, Map<String, Object> arguments, String owner) {
         return queues.checkAccess(queueName(queue), owner)
-                .thenCompose(nothing -> exchanges.unbind(binding(exchange, Kind.QUEUE, queue, bindingKey, arguments)));
+                .thenCompose(ignored -> exchanges.unbind(binding(exchange, Kind.QUEUE, queue, bindingKey, arguments)));
     }
 
     public CompletionStage<Void> declareExchange(ExchangeDefinition definition) {
@@ -231,15 +244,16 @@ public final class VirtualHost {
     /**
      * Declares an exchange for a user who may not be allowed to create it.
      *
-     * @param ifNew the failure if there is no such exchange; null if the user may create it
+     * @param errorIfAbsent the failure if there is no such exchange; null if the user may create it
      */
-    public CompletionStage<Void> declareExchange(ExchangeDefinition definition, @Nullable RuntimeException ifNew) {
-        return exchanges.declare(definition, ifNew);
+    public CompletionStage<Void> declareExchange(
+            ExchangeDefinition definition, @Nullable RuntimeException errorIfAbsent) {
+        return exchanges.declare(definition, errorIfAbsent);
     }
 
     /** Handles a passive exchange.declare. */
-    public CompletionStage<Void> inspectExchange(String exchange) {
-        return exchanges.inspect(new ExchangeName(name, exchange));
+    public CompletionStage<Void> declareExchangePassive(String exchange) {
+        return exchanges.declarePassive(new ExchangeName(name, exchange));
     }
 
     public CompletionStage<Void> deleteExchange(String exchange, boolean isIfUnused) {
@@ -260,8 +274,8 @@ public final class VirtualHost {
      * Deletes the exclusive queues of a closed connection. Never fails, and tries again while the cluster gives no
      * answer.
      */
-    public CompletionStage<Void> closeOwner(String owner) {
-        return queues.closeOwner(owner);
+    public CompletionStage<Void> deleteExclusiveQueues(String owner) {
+        return queues.deleteExclusiveQueues(owner);
     }
 
     private QueueName queueName(String queue) {

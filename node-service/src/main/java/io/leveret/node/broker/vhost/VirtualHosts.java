@@ -21,26 +21,26 @@ public final class VirtualHosts {
     private static final long FIRST_SERIAL = 1L << 61;
 
     private final VhostServices services;
-    private final LongAdder declares = new LongAdder();
+    private final LongAdder declareCount = new LongAdder();
     private final AtomicLong serials = new AtomicLong(FIRST_SERIAL);
-    private final InternalPublisher notices;
-    private final InternalPublisher events;
-    private final RouteCache routes = new RouteCache();
-    private final ConcurrentMap<VhostName, VirtualHost> known = new ConcurrentHashMap<>();
+    private final InternalPublisher tracePublisher;
+    private final InternalPublisher eventPublisher;
+    private final RouteCache routeCache = new RouteCache();
+    private final ConcurrentMap<VhostName, VirtualHost> vhostsByName = new ConcurrentHashMap<>();
 
     public VirtualHosts(VhostServices services) {
         this.services = services;
-        this.notices = new InternalPublisher(confirms(services.timers(), false));
-        this.events = new InternalPublisher(confirms(services.timers(), false));
-        services.definitions().addListener(this::forgetDeleted);
+        this.tracePublisher = new InternalPublisher(newPublisher(services.timers(), false));
+        this.eventPublisher = new InternalPublisher(newPublisher(services.timers(), false));
+        services.definitions().addListener(this::onDefinitionsChanged);
     }
 
-    private void forgetDeleted(DefinitionsDelta delta, DefinitionsImage image) {
-        routes.clear();
+    private void onDefinitionsChanged(DefinitionsDelta delta, DefinitionsImage image) {
+        routeCache.clear();
         if (delta.isReload()) {
-            known.keySet().removeIf(name -> image.vhost(name) == null);
+            vhostsByName.keySet().removeIf(name -> image.vhost(name) == null);
         }
-        delta.vhostsDeleted().forEach(known::remove);
+        delta.vhostsDeleted().forEach(vhostsByName::remove);
     }
 
     /** A number for an owner that is not a client, unique while the broker runs. */
@@ -48,17 +48,17 @@ public final class VirtualHosts {
         return serials.getAndIncrement();
     }
 
-    /** A new publisher. @param isContinuedByOthers see {@link ConfirmAggregator#isContinuedByOthers} */
-    public ConfirmAggregator confirms(SerialExecutor executor, boolean isContinuedByOthers) {
-        return new ConfirmAggregator(executor, memory(), isContinuedByOthers, null);
+    /** A new publisher. @param isResentByOthers see {@link ConfirmAggregator#isResentByOthers} */
+    public ConfirmAggregator newPublisher(SerialExecutor executor, boolean isResentByOthers) {
+        return new ConfirmAggregator(executor, memory(), isResentByOthers, null);
     }
 
     MessagePool memory() {
         return services.publishing().memory();
     }
 
-    RouteCache routes() {
-        return routes;
+    RouteCache routeCache() {
+        return routeCache;
     }
 
     /** The name of the cluster, which is the same on all nodes. */
@@ -70,25 +70,26 @@ public final class VirtualHosts {
     }
 
     /** How often clients of this node have declared a queue, whether it was there or not. */
-    public long queueDeclares() {
-        return declares.sum();
+    public long queueDeclareCount() {
+        return declareCount.sum();
     }
 
     /** Publishes an event of the broker in the default vhost. It is dropped while its queues are too slow. */
     public void publishEvent(Message event) {
         VirtualHost vhost = find(PredeclaredExchanges.EVENTS.vhost());
         if (vhost != null) {
-            events.publish(vhost.path(PublishSource.NOTICE), event);
+            eventPublisher.publish(vhost.publishPath(PublishSource.NOTICE), event);
         }
     }
 
     /** Null when this node's metadata has no such vhost. The same object while the vhost exists. */
     public @Nullable VirtualHost find(VhostName name) {
         if (services.definitions().image().vhost(name) == null) {
-            known.remove(name);
+            vhostsByName.remove(name);
             return null;
         }
-        return known.computeIfAbsent(name, key -> new VirtualHost(key, services, declares, notices, routes));
+        return vhostsByName.computeIfAbsent(
+                name, key -> new VirtualHost(key, services, declareCount, tracePublisher, routeCache));
     }
 
     /** As {@link #find}, after this node has caught up with the cluster once if it knows no such vhost. */
@@ -96,6 +97,6 @@ public final class VirtualHosts {
         VirtualHost found = find(name);
         return found != null
                 ? CompletableFuture.completedFuture(found)
-                : services.definitions().upToDate().thenApply(image -> find(name));
+                : services.definitions().fetchLatest().thenApply(image -> find(name));
     }
 }

@@ -1,7 +1,7 @@
 package io.leveret.node.clients.channel;
 
 /**
- * Finds out whether a delivery from one queue has been unsettled for longer than the timeout. Pure; {@link #isOverdue} is
+ * Finds out whether a delivery from one queue has been unsettled for longer than the timeout. Pure; {@link #checkOverdue} is
  * called at least every {@link #intervalNanos}, and notices the timeout never early, and at most one interval and two
  * calls late.
  *
@@ -11,59 +11,59 @@ package io.leveret.node.clients.channel;
  */
 final class AckTimeoutTracker {
     /** Marks per timeout: one a minute with the default of half an hour. */
-    private static final int INTERVALS = 30;
+    private static final int MARKS_PER_TIMEOUT = 30;
 
-    private static final long INTERVAL_NANOS_MIN = 10_000_000;
+    private static final long MIN_INTERVAL_NANOS = 10_000_000;
     /** Enough for the marks that are younger than the timeout, and an older one. */
-    private static final int MARKS_MAX = INTERVALS + 2;
+    private static final int MAX_MARKS = MARKS_PER_TIMEOUT + 2;
 
     private final long timeoutMillis;
-    private final long[] tags = new long[MARKS_MAX];
-    private final long[] times = new long[MARKS_MAX];
-    private int first;
-    private int count;
+    private final long[] markTags = new long[MAX_MARKS];
+    private final long[] markNanos = new long[MAX_MARKS];
+    private int head;
+    private int markCount;
 
     /** @param timeoutMillis 1 or more */
     AckTimeoutTracker(long timeoutMillis) {
         this.timeoutMillis = timeoutMillis;
     }
 
-    long millis() {
+    long timeoutMillis() {
         return timeoutMillis;
     }
 
-    private static long nanos(long millis) {
+    private static long toNanos(long millis) {
         return Math.min(millis, Long.MAX_VALUE / 4_000_000) * 1_000_000;
     }
 
-    /** The longest time between two calls of {@link #isOverdue}. */
+    /** The longest time between two calls of {@link #checkOverdue}. */
     static long intervalNanos(long timeoutMillis) {
-        return Math.max(INTERVAL_NANOS_MIN, nanos(timeoutMillis) / INTERVALS);
+        return Math.max(MIN_INTERVAL_NANOS, toNanos(timeoutMillis) / MARKS_PER_TIMEOUT);
     }
 
     /**
      * Whether the oldest unsettled delivery is overdue.
      *
-     * @param oldest tag of the oldest unsettled delivery; 0 when there is none
-     * @param next tag of the next delivery
+     * @param oldestTag tag of the oldest unsettled delivery; 0 when there is none
+     * @param nextTag tag of the next delivery
      */
-    boolean isOverdue(long nowNanos, long oldest, long next) {
-        while (count > 0 && (oldest == 0 || tags[first] <= oldest)) {
-            first = (first + 1) % MARKS_MAX;
-            count--;
+    boolean checkOverdue(long nowNanos, long oldestTag, long nextTag) {
+        while (markCount > 0 && (oldestTag == 0 || markTags[head] <= oldestTag)) {
+            head = (head + 1) % MAX_MARKS;
+            markCount--;
         }
-        if (oldest == 0) {
+        if (oldestTag == 0) {
             return false;
         }
-        if (count > 0 && nowNanos - times[first] >= nanos(timeoutMillis)) {
+        if (markCount > 0 && nowNanos - markNanos[head] >= toNanos(timeoutMillis)) {
             return true;
         }
-        boolean isMarkDue =
-                count == 0 || nowNanos - times[(first + count - 1) % MARKS_MAX] >= intervalNanos(timeoutMillis);
-        if (isMarkDue && count < MARKS_MAX) {
-            int slot = (first + count++) % MARKS_MAX;
-            tags[slot] = next;
-            times[slot] = nowNanos;
+        boolean isMarkDue = markCount == 0
+                || nowNanos - markNanos[(head + markCount - 1) % MAX_MARKS] >= intervalNanos(timeoutMillis);
+        if (isMarkDue && markCount < MAX_MARKS) {
+            int slot = (head + markCount++) % MAX_MARKS;
+            markTags[slot] = nextTag;
+            markNanos[slot] = nowNanos;
         }
         return false;
     }

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * Runs the commands of one channel, one after the other. A command that waits for the cluster or for an authentication
  * backend suspends the channel, and later commands wait in its backlog. Used on the connection's event loop.
  *
- * <p>Bound: the connection stops reading at {@link #COMMANDS_MAX} or {@link #BYTES_MAX}. The commands of its last read
+ * <p>Bound: the connection stops reading at {@link #MAX_BACKLOG_COMMANDS} or {@link #MAX_BACKLOG_BYTES}. The commands of its last read
  * may exceed that. Waiting commands count in the connection's memory until the channel has caught up.
  */
 public final class ChannelCommands {
-    private static final int COMMANDS_MAX = 1024;
-    private static final int BYTES_MAX = 4 << 20;
+    private static final int MAX_BACKLOG_COMMANDS = 1024;
+    private static final int MAX_BACKLOG_BYTES = 4 << 20;
 
     private final ConnectionContext context;
     private final Runner runner;
@@ -27,8 +27,8 @@ public final class ChannelCommands {
     private final ArrayDeque<Object> backlog = new ArrayDeque<>();
     private int backlogBytes;
     private long retainedBytes;
-    private boolean isLong;
-    private boolean isWaiting;
+    private boolean isBacklogFull;
+    private boolean isSuspended;
     private boolean isRunning;
     private boolean isOpen = true;
 
@@ -38,7 +38,7 @@ public final class ChannelCommands {
         void run(Object command);
 
         /** A command was refused, or what it waited for has failed. */
-        void failed(Throwable cause);
+        void onCommandFailed(Throwable cause);
     }
 
     /** @param protocolErrors what commands throw beside {@link ClientErrorMapper}. Anything else is a bug, and breaks the connection */
@@ -53,17 +53,17 @@ public final class ChannelCommands {
         if (!isOpen) {
             return;
         }
-        if (isHeldUp() || !backlog.isEmpty()) {
+        if (mustWait() || !backlog.isEmpty()) {
             backlog.add(command);
             backlogBytes += bytes;
             retain(bytes);
-            if (!isLong && (backlog.size() >= COMMANDS_MAX || backlogBytes >= BYTES_MAX)) {
-                isLong = true;
-                context.reading().backlog(true);
+            if (!isBacklogFull && (backlog.size() >= MAX_BACKLOG_COMMANDS || backlogBytes >= MAX_BACKLOG_BYTES)) {
+                isBacklogFull = true;
+                context.readingGate().onBacklogChanged(true);
             }
         } else {
             run(command);
-            if (isWaiting && isOpen) {
+            if (isSuspended && isOpen) {
                 retain(bytes);
             }
         }
@@ -83,13 +83,13 @@ public final class ChannelCommands {
     }
 
     /** Whether commands must wait: one is running, or the client has left too many answers unread. */
-    private boolean isHeldUp() {
-        return isWaiting || isRunning || context.out().isUnread();
+    private boolean mustWait() {
+        return isSuspended || isRunning || context.sendBuffer().isSlowReader();
     }
 
     /** Runs the commands that can run now. */
     public void drain() {
-        while (!isHeldUp() && isOpen) {
+        while (!mustWait() && isOpen) {
             Object command = backlog.poll();
             if (command == null) {
                 clear();
@@ -105,9 +105,9 @@ public final class ChannelCommands {
         try {
             runner.run(command);
         } catch (AuthorizationPendingException pending) {
-            runner.repeatAfter(pending, () -> runner.run(command));
+            runner.retryAfter(pending, () -> runner.run(command));
         } catch (RuntimeException e) {
-            refuse(e);
+            handleException(e);
         } finally {
             isRunning = false;
         }
@@ -115,40 +115,40 @@ public final class ChannelCommands {
 
     /** See {@link ChannelContext#await}. */
     public <T extends @Nullable Object> void await(
-            CompletionStage<T> stage, Consumer<T> then, Predicate<Throwable> onFailure) {
-        isWaiting = true;
-        stage.whenComplete((value, thrown) -> context.executor().run(() -> resume(value, thrown, then, onFailure)));
+            CompletionStage<T> stage, Consumer<T> onSuccess, Predicate<Throwable> onFailure) {
+        isSuspended = true;
+        stage.whenComplete((value, error) -> context.executor().run(() -> resume(value, error, onSuccess, onFailure)));
     }
 
     @SuppressWarnings("IllegalCatch") // each protocol has its own errors
     private <T extends @Nullable Object> void resume(
-            T value, @Nullable Throwable thrown, Consumer<T> then, Predicate<Throwable> onFailure) {
-        isWaiting = false;
-        if (!isOpen && thrown != null) {
+            T value, @Nullable Throwable error, Consumer<T> onSuccess, Predicate<Throwable> onFailure) {
+        isSuspended = false;
+        if (!isOpen && error != null) {
             return;
         }
         // True when the stage was complete at once: run() is the caller then, and drains the backlog.
         boolean wasRunning = isRunning;
         isRunning = true;
         try {
-            if (thrown == null) {
-                then.accept(value);
-            } else if (!onFailure.test(ClientErrorMapper.cause(thrown))) {
-                runner.failed(ClientErrorMapper.cause(thrown));
+            if (error == null) {
+                onSuccess.accept(value);
+            } else if (!onFailure.test(ClientErrorMapper.unwrap(error))) {
+                runner.onCommandFailed(ClientErrorMapper.unwrap(error));
             }
         } catch (RuntimeException e) {
-            refuse(e);
+            handleException(e);
         } finally {
             isRunning = wasRunning;
         }
         drain();
     }
 
-    private void refuse(RuntimeException thrown) {
-        if (!protocolErrors.isInstance(thrown) && ClientErrorMapper.known(thrown) == null) {
-            throw thrown;
+    private void handleException(RuntimeException error) {
+        if (!protocolErrors.isInstance(error) && ClientErrorMapper.mapExpected(error) == null) {
+            throw error;
         }
-        runner.failed(thrown);
+        runner.onCommandFailed(error);
     }
 
     public boolean isOpen() {
@@ -156,7 +156,7 @@ public final class ChannelCommands {
     }
 
     /** Drops the commands that wait, and takes no more. */
-    public void end() {
+    public void close() {
         isOpen = false;
         clear();
     }
@@ -167,9 +167,9 @@ public final class ChannelCommands {
         if (retainedBytes > 0) {
             retain(-retainedBytes);
         }
-        if (isLong) {
-            isLong = false;
-            context.reading().backlog(false);
+        if (isBacklogFull) {
+            isBacklogFull = false;
+            context.readingGate().onBacklogChanged(false);
         }
     }
 }

@@ -40,7 +40,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     private final Map<GetKey, GetSession> gets = new HashMap<>();
     private final DirectReplies replies;
     /** Counts the deliveries to consumers, not those of basic.get. */
-    private final ChannelPrefetch all;
+    private final ChannelPrefetch channelPrefetch;
 
     private int prefetch;
     private final ChannelTimeouts timeouts;
@@ -61,9 +61,9 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         consumers = new ConsumerTable(context);
         timeouts = new ChannelTimeouts(context, unacked);
         replies = new DirectReplies(this::deliverReply, context);
-        all = new ChannelPrefetch(context.executor(), consumers.all());
+        channelPrefetch = new ChannelPrefetch(context.executor(), consumers.all());
         prefetch = context.limits().consumers().prefetch();
-        all.setLimit(context.limits().consumers().channelPrefetch());
+        channelPrefetch.setLimit(context.limits().consumers().channelPrefetch());
     }
 
     /** Direct reply-to on this channel. */
@@ -79,56 +79,56 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     public record GetResult(long tag, boolean isRedelivered, Message message, int ready) {}
 
     /** Sets the prefetch of all consumers together. */
-    public void limitChannel(int deliveries, boolean keepsPrefetchOfEach) {
-        all.setLimit(deliveries);
-        prefetch = keepsPrefetchOfEach ? prefetch : 0;
+    public void setChannelPrefetch(int deliveries, boolean keepConsumerPrefetch) {
+        channelPrefetch.setLimit(deliveries);
+        prefetch = keepConsumerPrefetch ? prefetch : 0;
     }
 
     /** Sets the prefetch of each later consumer. */
-    public void limitEach(int deliveries) {
+    public void setConsumerPrefetch(int deliveries) {
         prefetch = deliveries;
-        all.setLimit(0); // as in RabbitMQ: the later call counts
+        channelPrefetch.setLimit(0); // as in RabbitMQ: the later call counts
     }
 
-    /** @param opened gets the tag, before the first delivery */
-    public void consume(ConsumeRequest request, Consumer<String> opened) {
+    /** @param onOpened gets the tag, before the first delivery */
+    public void consume(ConsumeRequest request, Consumer<String> onOpened) {
         String name = request.queue();
-        boolean isReplies = name.equals(ReplyAddress.NAME);
-        if (!isReplies) {
-            context.rights().readQueue(context.queue(name));
+        boolean isDirectReplyTo = name.equals(ReplyAddress.PSEUDO_QUEUE);
+        if (!isDirectReplyTo) {
+            context.permissionChecker().checkReadQueue(context.queueName(name));
         }
         String tag = request.tag().isEmpty() ? context.vhost().generateName("amq.ctag") : request.tag();
         if (consumers.get(tag) != null || replies.isConsumer(tag)) {
             throw new BrokerException(BrokerException.Kind.NOT_ALLOWED, "attempt to reuse consumer tag '" + tag + "'");
         }
-        if (isReplies) {
+        if (isDirectReplyTo) {
             replies.consume(request.isNoAck(), tag, channel.writerFor(tag));
-            opened.accept(tag);
+            onOpened.accept(tag);
             return;
         }
 
-        QueueHandle known = context.vhost().findQueue(name, context.owner());
-        if (known != null) {
-            subscribe(known, tag, request, opened);
+        QueueHandle cached = context.vhost().findQueue(name, context.owner());
+        if (cached != null) {
+            subscribe(cached, tag, request, onOpened);
         } else {
             channel.await(
                     context.vhost().openQueue(name, context.owner()),
-                    queue -> channel.whenChecked(() -> subscribe(queue, tag, request, opened)));
+                    queue -> channel.runAuthorized(() -> subscribe(queue, tag, request, onOpened)));
         }
     }
 
-    private void subscribe(QueueHandle queue, String tag, ConsumeRequest request, Consumer<String> opened) {
-        Optional<String> fault =
-                ConsumerArguments.fault(request.arguments(), queue.name().toString());
-        if (fault.isPresent()) {
-            throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, fault.get());
+    private void subscribe(QueueHandle queue, String tag, ConsumeRequest request, Consumer<String> onOpened) {
+        Optional<String> error =
+                ConsumerArguments.validate(request.arguments(), queue.name().toString());
+        if (error.isPresent()) {
+            throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, error.get());
         }
         SubscriptionOptions options = new SubscriptionOptions(
                 channel.name() + "/" + tag,
                 tag,
                 // What the channel's prefetch has no room for returns to the queue, so the channel acks in place of the
                 // client.
-                request.isNoAck() && all.limit() == 0,
+                request.isNoAck() && channelPrefetch.limit() == 0,
                 request.isExclusive(),
                 request.isNoAck() ? 0 : prefetch,
                 false,
@@ -138,17 +138,17 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         channel.await(
                 queue.subscribe(session, options),
                 subscription -> {
-                    session.opened(subscription);
-                    session.limit(all.limit());
-                    opened.accept(tag);
+                    session.onSubscribed(subscription);
+                    session.setChannelPrefetch(channelPrefetch.limit());
+                    onOpened.accept(tag);
                     session.activate();
                     if (consumers.get(tag) != session) {
-                        channel.cancelled(tag); // the queue ended the consumer before consume-ok
+                        channel.onConsumerCancelled(tag); // the queue ended the consumer before consume-ok
                     }
                 },
-                refusal -> {
+                failure -> {
                     consumers.remove(session);
-                    if (refusal instanceof SubscriptionRefusedException) {
+                    if (failure instanceof SubscriptionRefusedException) {
                         String text = "queue " + queue.name() + " in exclusive use";
                         throw new BrokerException(BrokerException.Kind.ACCESS_REFUSED, text);
                     }
@@ -156,56 +156,56 @@ public final class ChannelConsumers implements ConsumerSession.Host {
                 });
     }
 
-    public void cancel(String tag, Runnable done) {
+    public void cancel(String tag, Runnable onCancelled) {
         ConsumerSession session = consumers.get(tag);
         if (session == null || !consumers.remove(session)) {
             if (replies.isConsumer(tag)) {
                 replies.close();
             }
-            done.run();
+            onCancelled.run();
         } else if (session.options().isNoAck()) {
             // The queue counts the deliveries on their way as settled, so the client must get them before cancel-ok.
             // The answer to counts() arrives after them.
             session.cancelAtQueue();
-            Consumer<@Nullable Object> finish = nothing -> {
+            Consumer<@Nullable Object> finish = ignored -> {
                 session.cancel();
-                done.run();
+                onCancelled.run();
             };
-            channel.await(session.queue().counts(), finish::accept, thrown -> {
+            channel.await(session.queue().counts(), finish::accept, error -> {
                 finish.accept(null);
                 return true;
             });
         } else {
             session.cancel();
-            done.run();
+            onCancelled.run();
         }
     }
 
     @Override
-    public void cancelledByQueue(ConsumerSession session) {
+    public void onCancelledByQueue(ConsumerSession session) {
         String tag = session.options().consumerTag();
-        boolean wasKnown = consumers.remove(session);
-        if (wasKnown && session.subscription() != null) {
-            channel.cancelled(tag);
+        boolean wasRemoved = consumers.remove(session);
+        if (wasRemoved && session.subscription() != null) {
+            channel.onConsumerCancelled(tag);
         }
     }
 
-    /** @param then gets null when no message is ready */
-    public void get(String name, boolean isNoAck, Consumer<@Nullable GetResult> then) {
-        context.rights().readQueue(context.queue(name));
-        QueueHandle known = context.vhost().findQueue(name, context.owner());
-        if (known != null) {
-            get(known, isNoAck, then);
+    /** @param callback gets null when no message is ready */
+    public void get(String name, boolean isNoAck, Consumer<@Nullable GetResult> callback) {
+        context.permissionChecker().checkReadQueue(context.queueName(name));
+        QueueHandle cached = context.vhost().findQueue(name, context.owner());
+        if (cached != null) {
+            get(cached, isNoAck, callback);
         } else {
-            channel.await(context.vhost().openQueue(name, context.owner()), queue -> get(queue, isNoAck, then));
+            channel.await(context.vhost().openQueue(name, context.owner()), queue -> get(queue, isNoAck, callback));
         }
     }
 
-    private void get(QueueHandle queue, boolean isNoAck, Consumer<@Nullable GetResult> then) {
+    private void get(QueueHandle queue, boolean isNoAck, Consumer<@Nullable GetResult> callback) {
         GetKey key = new GetKey(queue, isNoAck);
-        GetSession known = gets.get(key);
-        if (known != null) {
-            get(queue, known, then);
+        GetSession cached = gets.get(key);
+        if (cached != null) {
+            get(queue, cached, callback);
             return;
         }
         GetSession session = new GetSession(
@@ -215,58 +215,58 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         channel.await(
                 queue.subscribe(session, options),
                 subscription -> {
-                    session.opened(subscription);
+                    session.onSubscribed(subscription);
                     gets.put(key, session);
-                    get(queue, session, then);
+                    get(queue, session, callback);
                 },
-                refusal -> {
-                    if (refusal instanceof SubscriptionRefusedException) {
-                        getEmpty(queue, then); // another consumer is exclusive
+                failure -> {
+                    if (failure instanceof SubscriptionRefusedException) {
+                        completeEmptyGet(queue, callback); // another consumer is exclusive
                         return true;
                     }
                     return false;
                 });
     }
 
-    private void get(QueueHandle queue, GetSession session, Consumer<@Nullable GetResult> then) {
+    private void get(QueueHandle queue, GetSession session, Consumer<@Nullable GetResult> callback) {
         Subscription subscription = session.subscription();
-        CompletionStage<Long> left =
+        CompletionStage<Long> remaining =
                 subscription == null ? CompletableFuture.completedStage(-1L) : queue.get(subscription);
-        channel.await(left, ready -> {
-            GetSession.GetDelivery got = session.take();
-            if (got == null) {
-                getEmpty(queue, then);
+        channel.await(remaining, ready -> {
+            GetSession.GetDelivery delivery = session.take();
+            if (delivery == null) {
+                completeEmptyGet(queue, callback);
                 return;
             }
-            long tag = session.isNoAck() ? unacked.skip() : unacked.add(session, got.number());
+            long tag = session.isNoAck() ? unacked.skipTag() : unacked.add(session, delivery.number());
             if (session.isNoAck()) {
-                session.counts.gotNoAck++;
+                session.counts.getsNoAck++;
             } else {
-                session.counts.got++;
+                session.counts.gets++;
             }
-            session.counts.redelivered += got.isRedelivered() ? 1 : 0;
-            Message message = got.message();
-            trace(session, message, got.isRedelivered());
+            session.counts.redelivered += delivery.isRedelivered() ? 1 : 0;
+            Message message = delivery.message();
+            trace(session, message, delivery.isRedelivered());
             int count = (int) Math.max(0, Math.min(Integer.MAX_VALUE, ready));
-            then.accept(new GetResult(tag, got.isRedelivered(), message, count));
+            callback.accept(new GetResult(tag, delivery.isRedelivered(), message, count));
         });
     }
 
     @Override
     public DeliveryCounts countsOf(QueueHandle queue) {
-        return counters.of(queue.name());
+        return counters.countsFor(queue.name());
     }
 
-    private void getEmpty(QueueHandle queue, Consumer<@Nullable GetResult> then) {
-        countsOf(queue).gotEmpty++;
-        then.accept(null);
+    private void completeEmptyGet(QueueHandle queue, Consumer<@Nullable GetResult> callback) {
+        countsOf(queue).emptyGets++;
+        callback.accept(null);
     }
 
     @Override
     public void deliver(ConsumerSession session, long number, Message message, boolean isRedelivered) {
         long tag;
         if (session.isNoAck()) {
-            tag = unacked.skip();
+            tag = unacked.skipTag();
             session.counts.deliveredNoAck++;
             if (!session.options().isNoAck()) {
                 session.settle(number, number, Settlement.ACK);
@@ -279,15 +279,15 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         trace(session, message, isRedelivered);
         session.writer().write(tag, isRedelivered, message);
         if (!session.isNoAck()) {
-            all.delivered(session);
+            channelPrefetch.onDelivered(session);
         }
     }
 
     private void trace(DeliverySession session, Message message, boolean isRedelivered) {
         Firehose firehose = context.vhost().firehose();
-        if (firehose.isOn()) {
-            firehose.delivered(
-                    context.tap(channel.number()),
+        if (firehose.isEnabled()) {
+            firehose.traceDelivery(
+                    context.traceContext(channel.number()),
                     message,
                     session.queue().name().value(),
                     isRedelivered);
@@ -297,17 +297,17 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     /** Sends the answer to a request to the client. */
     private void deliverReply(ChannelContext.DeliveryWriter writer, Message message) {
         counters.otherDeliveries.deliveredNoAck++;
-        writer.write(unacked.skip(), false, message);
+        writer.write(unacked.skipTag(), false, message);
     }
 
     @Override
     public boolean isPrefetchReached() {
-        return all.isReached();
+        return channelPrefetch.isReached();
     }
 
     @Override
-    public void pauseForPrefetch(ConsumerSession waiting) {
-        all.pause(waiting);
+    public void pauseForPrefetch(ConsumerSession consumer) {
+        channelPrefetch.pause(consumer);
     }
 
     public boolean isUnsettled(long tag) {
@@ -315,16 +315,16 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     }
 
     public void settle(long tag, boolean isMultiple, Settlement settlement) {
-        SettlementBuffer held = transaction;
-        int count = held != null
+        SettlementBuffer buffer = transaction;
+        int count = buffer != null
                 ? unacked.take(
-                        tag, isMultiple, (each, session, number) -> held.settle(each, session, number, settlement))
+                        tag, isMultiple, (each, session, number) -> buffer.settle(each, session, number, settlement))
                 : unacked.settle(tag, isMultiple, (session, from, to) -> settleRange(session, from, to, settlement));
         if (count < 0) {
             throw new BrokerException(
                     BrokerException.Kind.PRECONDITION_FAILED, "unknown delivery tag " + Long.toUnsignedString(tag));
         }
-        all.resumeIfRoom();
+        channelPrefetch.resumeIfBelowLimit();
     }
 
     @Override
@@ -333,19 +333,19 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     }
 
     /** The channel enters transaction mode: from now on the transaction holds what the client settles. */
-    void holdSettlements(SettlementBuffer by) {
-        transaction = by;
+    void bufferSettlements(SettlementBuffer buffer) {
+        transaction = buffer;
     }
 
     /** A commit settles deliveries from..to of a session, inclusive. */
-    void apply(DeliverySession session, long from, long to, Settlement settlement) {
+    void applySettlement(DeliverySession session, long from, long to, Settlement settlement) {
         settleRange(session, from, to, settlement);
         session.flushAcks();
     }
 
     /** A commit has settled all that it held. */
-    void applied() {
-        all.resumeIfRoom();
+    void onSettlementsApplied() {
+        channelPrefetch.resumeIfBelowLimit();
     }
 
     /** A rollback: the delivery is unsettled again, under the same tag. */
@@ -354,15 +354,15 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     }
 
     /** Completes when the ids of all unsettled deliveries are known: a commit settles messages by their ids. */
-    CompletionStage<Void> identify() {
-        List<CompletableFuture<Void>> known = new ArrayList<>();
-        for (DeliverySession each : sessions()) {
-            Subscription subscription = each.subscription();
+    CompletionStage<Void> requestMessageIds() {
+        List<CompletableFuture<Void>> requests = new ArrayList<>();
+        for (DeliverySession session : sessions()) {
+            Subscription subscription = session.subscription();
             if (subscription != null) {
-                known.add(subscription.identify().toCompletableFuture());
+                requests.add(subscription.requestMessageIds().toCompletableFuture());
             }
         }
-        return CompletableFuture.allOf(known.toArray(new CompletableFuture<?>[0]));
+        return CompletableFuture.allOf(requests.toArray(new CompletableFuture<?>[0]));
     }
 
     /** All sessions, with those of cancelled consumers that still have unsettled deliveries. */
@@ -375,7 +375,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
 
     private void settleRange(DeliverySession session, long from, long to, Settlement settlement) {
         if (session instanceof ConsumerSession) {
-            all.settled((int) (to - from + 1));
+            channelPrefetch.onSettled((int) (to - from + 1));
         }
         if (settlement == Settlement.ACK) {
             session.counts.acked += to - from + 1;
@@ -386,13 +386,13 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     /** Requeues all unsettled deliveries. */
     public void recover() {
         unacked.settleAll((session, from, to) -> settleRange(session, from, to, Settlement.REQUEUE));
-        all.resumeIfRoom();
+        channelPrefetch.resumeIfBelowLimit();
     }
 
     /** The socket accepts more bytes again. */
-    public void writable() {
+    public void onWritable() {
         if (!consumers.all().isEmpty()) {
-            new ArrayList<>(consumers.all()).forEach(ConsumerSession::writable);
+            new ArrayList<>(consumers.all()).forEach(ConsumerSession::onWritable);
         }
     }
 
@@ -403,7 +403,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         unacked.settleAll((session, from, to) -> {});
         consumers.clear();
         gets.clear();
-        all.close();
+        channelPrefetch.close();
         sessions.forEach(DeliverySession::close);
     }
 
@@ -411,7 +411,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         return timeouts;
     }
 
-    int unacked() {
+    int unackedCount() {
         return unacked.size();
     }
 
@@ -420,12 +420,12 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     }
 
     int globalPrefetch() {
-        return all.limit();
+        return channelPrefetch.limit();
     }
 
-    List<ChannelStatistics.Consumer> statistics(long usualTimeoutMillis) {
+    List<ChannelStatistics.Consumer> statistics(long defaultTimeoutMillis) {
         List<ChannelStatistics.Consumer> list = new ArrayList<>();
-        Consumer<ConsumerSession> add = session -> {
+        Consumer<ConsumerSession> addToList = session -> {
             SubscriptionOptions options = session.options();
             list.add(new ChannelStatistics.Consumer(
                     options.consumerId(),
@@ -437,9 +437,9 @@ public final class ChannelConsumers implements ConsumerSession.Host {
                     options.arguments(),
                     context.vhost()
                             .consumerTimeoutMillis(session.queue().name())
-                            .orElse(usualTimeoutMillis)));
+                            .orElse(defaultTimeoutMillis)));
         };
-        consumers.all().forEach(add);
+        consumers.all().forEach(addToList);
         return list;
     }
 

@@ -21,13 +21,13 @@ public interface ChannelContext {
     void confirm(long tag, boolean isMultiple, boolean isConfirmed);
 
     /** A mandatory publish has reached no queue. */
-    void returned(Message message);
+    void returnMessage(Message message);
 
     /** Where the deliveries to a new consumer go. */
     DeliveryWriter writerFor(String consumerTag);
 
     /** The queue has ended a consumer. */
-    void cancelled(String consumerTag);
+    void onConsumerCancelled(String consumerTag);
 
     /** Sends deliveries to one consumer. */
     interface DeliveryWriter {
@@ -41,32 +41,33 @@ public interface ChannelContext {
      * Runs a command that begins with checks of rights. While a backend is asked, the channel is suspended. Once
      * the channel has ended, nothing runs.
      */
-    default void whenChecked(Runnable command) {
+    default void runAuthorized(Runnable command) {
         try {
             if (isOpen()) {
                 command.run();
             }
         } catch (AuthorizationPendingException pending) {
-            repeatAfter(pending, command);
+            retryAfter(pending, command);
         }
     }
 
     /** Runs a command again when the backend has answered. */
-    default void repeatAfter(AuthorizationPendingException pending, Runnable command) {
-        await(pending.answered(), nothing -> whenChecked(command));
+    default void retryAfter(AuthorizationPendingException pending, Runnable command) {
+        await(pending.completion(), ignored -> runAuthorized(command));
     }
 
     /** Suspends the channel until the stage completes, then continues the command. A failure closes the channel. */
-    default <T extends @Nullable Object> void await(CompletionStage<T> stage, Consumer<T> then) {
-        await(stage, then, thrown -> false);
+    default <T extends @Nullable Object> void await(CompletionStage<T> stage, Consumer<T> onSuccess) {
+        await(stage, onSuccess, error -> false);
     }
 
     /**
      * Suspends the channel until the stage completes: its later commands wait, those of other channels go on.
      *
-     * @param then continues the command
+     * @param onSuccess continues the command
      * @param onFailure returns true when it has handled the failure, and may throw another one; otherwise the failure
      *     closes the channel
      */
-    <T extends @Nullable Object> void await(CompletionStage<T> stage, Consumer<T> then, Predicate<Throwable> onFailure);
+    <T extends @Nullable Object> void await(
+            CompletionStage<T> stage, Consumer<T> onSuccess, Predicate<Throwable> onFailure);
 }

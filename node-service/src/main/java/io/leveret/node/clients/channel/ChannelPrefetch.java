@@ -17,26 +17,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChannelPrefetch {
     /** Limits a client that never settles and sets no prefetch: so many deliveries take about 40 MB. */
-    private static final int UNACKED_MAX = 1 << 20;
+    private static final int MAX_UNACKED = 1 << 20;
     /** A consumer that does not use its turn for so long has nothing to deliver. */
-    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long TURN_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** A consumer that was idle may catch up by so many times the limit, while the others wait. */
-    private static final long LAG_MAX = 4;
+    private static final long MAX_LAG_FACTOR = 4;
 
     private final SerialExecutor executor;
     private final Collection<ConsumerSession> consumers;
     /** Consumers that used up the room, or found none. The one that was served least has the next turn. */
-    private final LinkedHashSet<ConsumerSession> eager = new LinkedHashSet<>();
+    private final LinkedHashSet<ConsumerSession> waitingConsumers = new LinkedHashSet<>();
 
     private int limit;
-    private int unacked;
-    private long servedMost;
+    private int unackedCount;
+    private long maxServed;
     private boolean isPaused;
     /** Has its turn, and has not delivered yet. */
-    private @Nullable ConsumerSession awaited;
+    private @Nullable ConsumerSession turnHolder;
 
-    private Cancellable turn = () -> {};
+    private Cancellable turnTimer = () -> {};
 
     /** @param consumers all consumers of the channel, as they come and go */
     ChannelPrefetch(SerialExecutor executor, Collection<ConsumerSession> consumers) {
@@ -51,46 +51,46 @@ final class ChannelPrefetch {
 
     void setLimit(int deliveries) {
         limit = deliveries;
-        List.copyOf(consumers).forEach(each -> each.limit(deliveries));
-        resumeIfRoom();
+        List.copyOf(consumers).forEach(session -> session.setChannelPrefetch(deliveries));
+        resumeIfBelowLimit();
     }
 
     boolean isReached() {
-        return unacked >= (limit == 0 ? UNACKED_MAX : limit);
+        return unackedCount >= (limit == 0 ? MAX_UNACKED : limit);
     }
 
     /** The consumer has sent a delivery that the client must settle. */
-    void delivered(ConsumerSession consumer) {
-        unacked++;
-        consumer.served = Math.max(consumer.served + 1, servedMost - LAG_MAX * limit);
-        servedMost = Math.max(servedMost, consumer.served);
+    void onDelivered(ConsumerSession consumer) {
+        unackedCount++;
+        consumer.servedCount = Math.max(consumer.servedCount + 1, maxServed - MAX_LAG_FACTOR * limit);
+        maxServed = Math.max(maxServed, consumer.servedCount);
         if (isReached()) {
             pause(consumer);
-        } else if (consumer == awaited) {
+        } else if (consumer == turnHolder) {
             // Its queue delivers what it has in one batch. The room that is left then is for the others.
-            awaited = null;
-            turn.cancel();
-            turn = executor.schedule(() -> skip(consumer), 0);
+            turnHolder = null;
+            turnTimer.cancel();
+            turnTimer = executor.schedule(() -> endTurn(consumer), 0);
         }
     }
 
-    /** Deliveries to consumers are settled. {@link #resumeIfRoom} follows. */
-    void settled(int deliveries) {
-        unacked -= deliveries;
+    /** Deliveries to consumers are settled. {@link #resumeIfBelowLimit} follows. */
+    void onSettled(int deliveries) {
+        unackedCount -= deliveries;
     }
 
     /** There is no room, and this consumer may have more to deliver. */
-    void pause(ConsumerSession waiting) {
-        eager.add(waiting);
+    void pause(ConsumerSession consumer) {
+        waitingConsumers.add(consumer);
         if (!isPaused) {
             isPaused = true;
-            awaited = null;
-            turn.cancel();
+            turnHolder = null;
+            turnTimer.cancel();
             consumers.forEach(ConsumerSession::pause);
         }
     }
 
-    void resumeIfRoom() {
+    void resumeIfBelowLimit() {
         if (isPaused && !isReached()) {
             isPaused = false;
             resume();
@@ -98,33 +98,34 @@ final class ChannelPrefetch {
     }
 
     private void resume() {
-        for (ConsumerSession each : List.copyOf(consumers)) {
-            if (!eager.contains(each)) {
-                each.unpause();
+        for (ConsumerSession session : List.copyOf(consumers)) {
+            if (!waitingConsumers.contains(session)) {
+                session.resume();
             }
         }
-        if (!isPaused && !eager.isEmpty()) {
-            ConsumerSession next = Collections.min(eager, Comparator.comparingLong(each -> each.served));
-            if (eager.size() > 1) {
-                awaited = next;
-                turn = executor.schedule(() -> skip(next), TURN_NANOS);
+        if (!isPaused && !waitingConsumers.isEmpty()) {
+            ConsumerSession next =
+                    Collections.min(waitingConsumers, Comparator.comparingLong(session -> session.servedCount));
+            if (waitingConsumers.size() > 1) {
+                turnHolder = next;
+                turnTimer = executor.schedule(() -> endTurn(next), TURN_TIMEOUT_NANOS);
             }
-            next.unpause();
+            next.resume();
         }
     }
 
-    private void skip(ConsumerSession consumer) {
+    private void endTurn(ConsumerSession consumer) {
         if (!isPaused) {
-            awaited = null;
-            eager.remove(consumer);
+            turnHolder = null;
+            waitingConsumers.remove(consumer);
             resume();
         }
     }
 
     /** The channel has closed. */
     void close() {
-        turn.cancel();
-        eager.clear();
-        unacked = 0;
+        turnTimer.cancel();
+        waitingConsumers.clear();
+        unackedCount = 0;
     }
 }

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChannelPublisher implements Publisher, PublishPath.SequenceAssigner {
     /** The number of remembered queues from which deleted ones are removed. */
-    private static final int QUEUES_SWEPT_AT_MIN = 64;
+    private static final int MIN_PRUNE_THRESHOLD = 64;
     /** Memory of one range of message ids. */
-    private static final int RUN_BYTES = 24;
+    private static final int RANGE_BYTES = 24;
     /** Cheaper copies are charged to the window without a reservation, which would take a lock for each message. */
     private static final int MAX_UNRESERVED_COPY_BYTES = PublishMemory.STEP_BYTES;
 
@@ -41,27 +41,27 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private final ConnectionContext context;
     private final ChannelCounters counters;
     private final DirectReplies replies;
-    private final PublishPath path;
+    private final PublishPath publishPath;
     private final PublisherConfirms confirms;
-    private final PublisherConfirms.Sink toClient;
-    private final BiConsumer<IncomingPublish, RoutedMessage> takeRouted = this::take;
-    private final Runnable windowListener = this::planBatchEnd;
+    private final PublisherConfirms.Sink confirmSink;
+    private final BiConsumer<IncomingPublish, RoutedMessage> dispatchCallback = this::dispatch;
+    private final Runnable windowListener = this::scheduleBatchEnd;
     /** The queues that this channel has published to: they are told when it closes. */
     private final Map<QueueHandle, QueuePublishCounts> queues = new IdentityHashMap<>();
 
-    private int sweptAt = QUEUES_SWEPT_AT_MIN;
+    private int pruneThreshold = MIN_PRUNE_THRESHOLD;
 
     @Nullable
     private QueueHandle lastQueue;
 
     /** Shared by the queues that are too many to be listed. */
-    private final QueuePublishCounts unlistedCopies = new QueuePublishCounts("");
+    private final QueuePublishCounts unlistedCounts = new QueuePublishCounts("");
 
     /** The counts of the last queue, so that a publish needs no look-up for them. */
-    private QueuePublishCounts lastCopies = unlistedCopies;
+    private QueuePublishCounts lastQueueCounts = unlistedCounts;
 
     /** The number of the publish that is being passed to its queues. */
-    private long sending;
+    private long currentNumber;
 
     /** Null until the channel is in transaction mode. */
     private @Nullable PublishBuffer transaction;
@@ -71,8 +71,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
 
     private @Nullable CompletableFuture<Void> copiesReserved;
 
-    private boolean isBatchEndPlanned;
-    private boolean isHolding;
+    private boolean isBatchEndScheduled;
+    private boolean isAwaitingLease;
     private boolean isClosed;
 
     /**
@@ -85,10 +85,10 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     /** Holds the publishes of a channel in transaction mode until the commit, which gives them to {@link #enqueue}. */
     interface PublishBuffer {
         /** A publish that the user may make, with the queues it is routed to. */
-        void publish(IncomingPublish content, RoutedMessage routed);
+        void publish(IncomingPublish incomingPublish, RoutedMessage routed);
 
         /** A queue has answered a publish, or a settlement, of this channel. */
-        void answered(long number, boolean isConfirmed);
+        void onPublishResult(long number, boolean isConfirmed);
 
         /** The answers of one batch are all in: a commit may continue. */
         void advance();
@@ -100,9 +100,13 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         this.context = context;
         this.counters = counters;
         this.replies = replies;
-        this.toClient = channel::confirm;
-        this.path = context.vhost()
-                .path(PublishSource.CLIENT, context.rights(), () -> context.tap(channel.number()), counters);
+        this.confirmSink = channel::confirm;
+        this.publishPath = context.vhost()
+                .publishPath(
+                        PublishSource.CLIENT,
+                        context.permissionChecker(),
+                        () -> context.traceContext(channel.number()),
+                        counters);
         this.confirms = new PublisherConfirms(context.window());
     }
 
@@ -111,66 +115,67 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         return context.executor();
     }
 
-    public void select() {
+    public void enableConfirms() {
         if (transaction != null) {
             throw new BrokerException(
                     BrokerException.Kind.PRECONDITION_FAILED, "cannot switch from tx to confirm mode");
         }
         confirms.select();
-        counters.confirmSelected();
+        counters.onConfirmSelected();
     }
 
     /** The channel enters transaction mode: from now on the transaction holds what the client publishes. */
-    void holdPublishes(PublishBuffer by) {
-        transaction = by;
+    void bufferPublishes(PublishBuffer buffer) {
+        transaction = buffer;
     }
 
     /** Whether the channel has published in the current batch. */
     public boolean isInBatch() {
-        return path.isInBatch();
+        return publishPath.isInBatch();
     }
 
     /** Whether a publish waits for this node's routing lease, or for memory. */
-    public boolean isHolding() {
-        return isHolding || windowOpened != null || copiesReserved != null;
+    public boolean hasWaitingPublish() {
+        return isAwaitingLease || windowOpened != null || copiesReserved != null;
     }
 
     /** See {@link PublishPath#isDestinationStalled}. */
-    public boolean isDestinationStalled(Message withoutBody) {
-        return path.isDestinationStalled(withoutBody);
+    public boolean isDestinationStalled(Message headerOnly) {
+        return publishPath.isDestinationStalled(headerOnly);
     }
 
-    boolean isConfirm() {
+    boolean isConfirmMode() {
         return confirms.isSelected();
     }
 
-    public void publish(IncomingPublish content) {
-        admit(content, takeRouted, false);
+    public void publish(IncomingPublish incomingPublish) {
+        admit(incomingPublish, dispatchCallback, false);
     }
 
-    /** The first half of {@link #publish}: checks and routes a message. {@link #take} may follow. */
-    public void admit(IncomingPublish content, Consumer<RoutedMessage> then) {
-        admitChecked(content, (same, routed) -> then.accept(routed), false);
+    /** The first half of {@link #publish}: checks and routes a message. {@link #dispatch} may follow. */
+    public void admit(IncomingPublish incomingPublish, Consumer<RoutedMessage> onRouted) {
+        admitAuthorized(incomingPublish, (ignored, routed) -> onRouted.accept(routed), false);
     }
 
-    private void admitChecked(
-            IncomingPublish content, BiConsumer<IncomingPublish, RoutedMessage> then, boolean isUpToDate) {
-        channel.whenChecked(() -> {
-            planBatchEnd();
-            admit(content, then, isUpToDate);
+    private void admitAuthorized(
+            IncomingPublish incomingPublish, BiConsumer<IncomingPublish, RoutedMessage> onRouted, boolean isUpToDate) {
+        channel.runAuthorized(() -> {
+            scheduleBatchEnd();
+            admit(incomingPublish, onRouted, isUpToDate);
         });
     }
 
     /** Suspends the channel if this node must catch up before it can route the message. */
-    private void admit(IncomingPublish content, BiConsumer<IncomingPublish, RoutedMessage> then, boolean isUpToDate) {
+    private void admit(
+            IncomingPublish incomingPublish, BiConsumer<IncomingPublish, RoutedMessage> onRouted, boolean isUpToDate) {
         RoutedMessage routed;
         try {
-            routed = admit(content);
+            routed = admit(incomingPublish);
         } catch (StaleDefinitionsException e) {
-            isHolding = true;
-            channel.await(path.whenCurrent(), current -> {
-                isHolding = false;
-                admitChecked(content, then, isUpToDate);
+            isAwaitingLease = true;
+            channel.await(publishPath.whenCurrent(), ignored -> {
+                isAwaitingLease = false;
+                admitAuthorized(incomingPublish, onRouted, isUpToDate);
             });
             return;
         } catch (BrokerException e) {
@@ -178,17 +183,17 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
                 throw e;
             }
             // Another node may have declared the exchange just now.
-            channel.await(context.vhost().upToDate(), nothing -> admitChecked(content, then, true));
+            channel.await(context.vhost().catchUp(), ignored -> admitAuthorized(incomingPublish, onRouted, true));
             return;
         }
-        then.accept(content, routed);
+        onRouted.accept(incomingPublish, routed);
     }
 
-    private RoutedMessage admit(IncomingPublish content) {
+    private RoutedMessage admit(IncomingPublish incomingPublish) {
         if (transaction != null) {
-            planBatchEnd(); // which asks for the permission again
+            scheduleBatchEnd(); // which asks for the permission again
         }
-        return path.admitInBatch(content.message(), content.isPlain());
+        return publishPath.admitInBatch(incomingPublish.message(), incomingPublish.isPlain());
     }
 
     /**
@@ -196,30 +201,31 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
      * purges or deletes, finds its own messages in the queue. The stage never completes when the channel closes before
      * that.
      */
-    public <T> CompletionStage<T> afterPublishes(Supplier<CompletionStage<T>> question) {
-        if (!isBatchEndPlanned) {
-            return question.get();
+    public <T> CompletionStage<T> afterPublishes(Supplier<CompletionStage<T>> request) {
+        if (!isBatchEndScheduled) {
+            return request.get();
         }
-        CompletableFuture<CompletionStage<T>> asked = new CompletableFuture<>();
+        CompletableFuture<CompletionStage<T>> response = new CompletableFuture<>();
         context.executor().atEndOfBatch(() -> {
             if (!isClosed) {
-                asked.complete(question.get());
+                response.complete(request.get());
             }
         });
-        return asked.thenCompose(stage -> stage);
+        return response.thenCompose(stage -> stage);
     }
 
     /** The second half of {@link #publish}. Suspends the channel while the publish does not fit. */
-    public void take(IncomingPublish content, RoutedMessage routed) {
-        RoutedMessage addressed = content.isPlain() ? routed : routed.with(replies.withAddress(routed.message()));
+    public void dispatch(IncomingPublish incomingPublish, RoutedMessage routed) {
+        RoutedMessage withReplyAddress =
+                incomingPublish.isPlain() ? routed : routed.withMessage(replies.withAddress(routed.message()));
         if (transaction != null) {
-            transaction.publish(content, addressed);
+            transaction.publish(incomingPublish, withReplyAddress);
         } else if (mustWaitForWindow()) {
-            context.reading().addWindowListener(windowListener);
+            context.readingGate().addWindowListener(windowListener);
             windowOpened = new CompletableFuture<>();
-            channel.await(windowOpened, nothing -> enqueueOrSuspend(content, addressed));
+            channel.await(windowOpened, ignored -> enqueueOrSuspend(incomingPublish, withReplyAddress));
         } else {
-            enqueueOrSuspend(content, addressed);
+            enqueueOrSuspend(incomingPublish, withReplyAddress);
         }
     }
 
@@ -228,13 +234,13 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
      * flight may publish, so that a stalled queue of another channel does not suspend it.
      */
     private boolean mustWaitForWindow() {
-        return context.reading().isWindowShut() && confirms.waiting() > 0;
+        return context.readingGate().isWindowClosed() && confirms.pendingCount() > 0;
     }
 
-    private void enqueueOrSuspend(IncomingPublish content, RoutedMessage routed) {
-        CompletionStage<Void> enqueued = enqueue(content, routed);
+    private void enqueueOrSuspend(IncomingPublish incomingPublish, RoutedMessage routed) {
+        CompletionStage<Void> enqueued = enqueue(incomingPublish, routed);
         if (enqueued != null) {
-            channel.await(enqueued, nothing -> {});
+            channel.await(enqueued, ignored -> {});
         }
     }
 
@@ -244,58 +250,60 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
      * @return null if that is done. Otherwise the caller must not publish until the stage completes, on the event loop
      */
     @Nullable
-    CompletionStage<Void> enqueue(IncomingPublish content, RoutedMessage routed) {
+    CompletionStage<Void> enqueue(IncomingPublish incomingPublish, RoutedMessage routed) {
         long copyCost = PublishMemory.copyCost(routed);
         boolean needsReservation = copyCost > MAX_UNRESERVED_COPY_BYTES;
         CompletableFuture<Void> reserved =
                 needsReservation ? context.window().memory().reserveCopies(copyCost) : null;
         if (reserved == null) {
-            send(content, routed, needsReservation);
+            send(incomingPublish, routed, needsReservation);
             return null;
         }
         copiesReserved = reserved;
-        context.reading().onCopyWaitStarted();
-        return reserved.whenComplete((nothing, cancelled) -> context.executor().run(() -> {
-            copiesReserved = null;
-            context.reading().onCopyWaitEnded();
-            if (cancelled == null) {
-                send(content, routed, true);
-            }
-        }));
+        context.readingGate().onCopyWaitStarted();
+        return reserved.whenComplete((ignored, cancellation) -> context.executor()
+                .run(() -> {
+                    copiesReserved = null;
+                    context.readingGate().onCopyWaitEnded();
+                    if (cancellation == null) {
+                        send(incomingPublish, routed, true);
+                    }
+                }));
     }
 
     /** Gives a publish its number and passes it to its queues. */
-    private void send(IncomingPublish content, RoutedMessage routed, boolean isReserved) {
+    private void send(IncomingPublish incomingPublish, RoutedMessage routed, boolean isReserved) {
         Message message = routed.message();
         long number = confirms.open(context.window().add(routed, isReserved));
         if (routed.queues().isEmpty()) {
-            returnOrDrop(content.isMandatory(), message, routed.replies().isEmpty());
+            returnOrDrop(
+                    incomingPublish.isMandatory(), message, routed.replies().isEmpty());
         }
-        sending = number;
-        path.send(this, this, routed, false);
-        confirms.routed(number, routed.receivers());
-        planBatchEnd();
-        context.reading().published();
+        currentNumber = number;
+        publishPath.send(this, this, routed, false);
+        confirms.onRouted(number, routed.destinationCount());
+        scheduleBatchEnd();
+        context.readingGate().onPublished();
     }
 
     @Override
     public long numberFor(@Nullable QueueHandle queue, Message message) {
         if (queue != null) {
             if (queue != lastQueue) {
-                remember(queue, message.exchange());
+                trackQueue(queue, message.exchange());
             }
-            lastCopies.published(message.exchange());
+            lastQueueCounts.recordPublish(message.exchange());
         }
-        return sending;
+        return currentNumber;
     }
 
     /** Settles messages for a transaction. The queue answers as it answers a publish. */
     void settle(QueueHandle queue, IdRangeSet ids) {
-        long number = confirms.open(context.window().add(RUN_BYTES * ids.runCount()));
-        remember(queue, "");
+        long number = confirms.open(context.window().add(RANGE_BYTES * ids.rangeCount()));
+        trackQueue(queue, "");
         queue.settle(this, number, ids);
-        confirms.routed(number, 1);
-        planBatchEnd();
+        confirms.onRouted(number, 1);
+        scheduleBatchEnd();
     }
 
     long nextNumber() {
@@ -303,8 +311,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     }
 
     /** Publishes and transactional settlements without all their answers. */
-    int unanswered() {
-        return confirms.waiting();
+    int inFlightCount() {
+        return confirms.pendingCount();
     }
 
     /**
@@ -317,82 +325,83 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         if (!isMandatory) {
             if (isDropped) {
                 counters.droppedUnroutable++;
-                counters.exchanges.unroutable(message.exchange(), false);
+                counters.exchanges.recordUnroutable(message.exchange(), false);
             }
             return;
         }
         counters.returnedUnroutable++;
-        counters.exchanges.unroutable(message.exchange(), true);
-        channel.returned(message);
+        counters.exchanges.recordUnroutable(message.exchange(), true);
+        channel.returnMessage(message);
     }
 
     @Override
-    public void answered(long number, boolean isConfirmed) {
-        confirms.answered(number, isConfirmed);
+    public void onPublishResult(long number, boolean isConfirmed) {
+        confirms.onResult(number, isConfirmed);
         if (isClosed) {
             return;
         }
         if (transaction != null) {
-            transaction.answered(number, isConfirmed);
+            transaction.onPublishResult(number, isConfirmed);
         }
-        planBatchEnd();
-        context.reading().answered();
+        scheduleBatchEnd();
+        context.readingGate().onWindowReleased();
     }
 
     @Override
     public void onQueueStalled() {
         if (confirms.moveToStalled()) {
-            context.reading().answered();
+            context.readingGate().onWindowReleased();
         }
     }
 
-    private void planBatchEnd() {
-        if (!isBatchEndPlanned) {
-            isBatchEndPlanned = true;
+    private void scheduleBatchEnd() {
+        if (!isBatchEndScheduled) {
+            isBatchEndScheduled = true;
             context.executor().atEndOfBatch(this::endBatch);
         }
     }
 
     private void endBatch() {
-        isBatchEndPlanned = false;
-        path.endBatch();
+        isBatchEndScheduled = false;
+        publishPath.endBatch();
         if (!isClosed) {
-            counters.confirmed += confirms.collect(toClient);
+            counters.confirmed += confirms.flush(confirmSink);
             if (transaction != null) {
                 transaction.advance();
             }
             CompletableFuture<Void> opened = windowOpened;
             if (opened != null && !mustWaitForWindow()) {
                 windowOpened = null;
-                context.reading().removeWindowListener(windowListener);
+                context.readingGate().removeWindowListener(windowListener);
                 opened.complete(null);
             }
         }
     }
 
-    /** What this channel has published to each queue, for at most {@link ChannelCounters#QUEUES_MAX} queues. */
-    List<ChannelStatistics.QueuePublishes> copies() {
+    /** What this channel has published to each queue, for at most {@link ChannelCounters#MAX_QUEUES} queues. */
+    List<ChannelStatistics.QueuePublishes> queuePublishCounts() {
         List<ChannelStatistics.QueuePublishes> list = new ArrayList<>();
         queues.entrySet().stream()
-                .filter(each -> each.getValue() != unlistedCopies)
-                .limit(ChannelCounters.QUEUES_MAX)
-                .forEach(
-                        each -> each.getValue().addTo(list, each.getKey().name().value()));
+                .filter(entry -> entry.getValue() != unlistedCounts)
+                .limit(ChannelCounters.MAX_QUEUES)
+                .forEach(entry ->
+                        entry.getValue().addTo(list, entry.getKey().name().value()));
         return list;
     }
 
-    private void remember(QueueHandle queue, String exchange) {
+    private void trackQueue(QueueHandle queue, String exchange) {
         lastQueue = queue;
-        QueuePublishCounts known = queues.get(queue);
-        if (known != null) {
-            lastCopies = known;
+        QueuePublishCounts existing = queues.get(queue);
+        if (existing != null) {
+            lastQueueCounts = existing;
             return;
         }
-        lastCopies = queues.size() < 2 * ChannelCounters.QUEUES_MAX ? new QueuePublishCounts(exchange) : unlistedCopies;
-        queues.put(queue, lastCopies);
-        if (queues.size() >= sweptAt) {
-            queues.keySet().removeIf(each -> each != queue && each.isDeleted());
-            sweptAt = Math.max(QUEUES_SWEPT_AT_MIN, queues.size() * 2);
+        lastQueueCounts =
+                queues.size() < 2 * ChannelCounters.MAX_QUEUES ? new QueuePublishCounts(exchange) : unlistedCounts;
+        queues.put(queue, lastQueueCounts);
+        if (queues.size() >= pruneThreshold) {
+            queues.keySet().removeIf(handle -> handle != queue && handle.isDeleted());
+            pruneThreshold = Math.max(MIN_PRUNE_THRESHOLD, queues.size() * 2);
         }
     }
 
@@ -400,18 +409,18 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     void close() {
         isClosed = true;
         windowOpened = null;
-        context.reading().removeWindowListener(windowListener);
+        context.readingGate().removeWindowListener(windowListener);
         if (copiesReserved != null) {
             copiesReserved.cancel(false);
         }
         confirms.abandon();
-        context.window().settle();
-        context.reading().answered();
-        queues.keySet().forEach(queue -> queue.publisherClosed(this));
+        context.window().syncWithPool();
+        context.readingGate().onWindowReleased();
+        queues.keySet().forEach(queue -> queue.onPublisherClosed(this));
         queues.clear();
     }
 
-    int unconfirmed() {
-        return confirms.isSelected() ? confirms.waiting() : 0;
+    int unconfirmedCount() {
+        return confirms.isSelected() ? confirms.pendingCount() : 0;
     }
 }

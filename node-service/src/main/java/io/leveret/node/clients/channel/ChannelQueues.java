@@ -14,27 +14,30 @@ public final class ChannelQueues {
     private final ChannelContext channel;
     private final ConnectionContext context;
     private final ChannelPublisher publisher;
-    private final BooleanSupplier isGone;
+    private final BooleanSupplier isConnectionClosed;
 
-    /** @param isGone whether the connection has ended. Its exclusive queues are being deleted then */
+    /** @param isConnectionClosed whether the connection has ended. Its exclusive queues are being deleted then */
     ChannelQueues(
-            ChannelContext channel, ConnectionContext context, ChannelPublisher publisher, BooleanSupplier isGone) {
+            ChannelContext channel,
+            ConnectionContext context,
+            ChannelPublisher publisher,
+            BooleanSupplier isConnectionClosed) {
         this.channel = channel;
         this.context = context;
         this.publisher = publisher;
-        this.isGone = isGone;
+        this.isConnectionClosed = isConnectionClosed;
     }
 
-    public void declare(QueueDeclaration declaration, Consumer<DeclaredQueue> then) {
-        channel.whenChecked(() -> {
-            AccessRefusedException ifNew =
-                    context.rights().declareQueue(context.queue(declaration.name()), declaration.arguments());
-            CompletionStage<DeclaredQueue> declared =
-                    publisher.afterPublishes(() -> context.vhost().declareQueue(declaration, context.owner(), ifNew));
+    public void declare(QueueDeclaration declaration, Consumer<DeclaredQueue> onSuccess) {
+        channel.runAuthorized(() -> {
+            AccessRefusedException errorIfAbsent = context.permissionChecker()
+                    .checkDeclareQueue(context.queueName(declaration.name()), declaration.arguments());
+            CompletionStage<DeclaredQueue> declared = publisher.afterPublishes(
+                    () -> context.vhost().declareQueue(declaration, context.owner(), errorIfAbsent));
             if (declaration.isExclusive()) {
-                declared.whenComplete((queue, fault) -> context.executor().run(this::forgetIfGone));
+                declared.whenComplete((queue, error) -> context.executor().run(this::deleteQueuesIfClosed));
             }
-            channel.await(declared, then);
+            channel.await(declared, onSuccess);
         });
     }
 
@@ -42,28 +45,29 @@ public final class ChannelQueues {
      * Deletes the exclusive queues again if the connection ended during the declare: the first deletion may have come
      * too early.
      */
-    private void forgetIfGone() {
-        if (isGone.getAsBoolean()) {
-            context.vhost().closeOwner(context.owner());
+    private void deleteQueuesIfClosed() {
+        if (isConnectionClosed.getAsBoolean()) {
+            context.vhost().deleteExclusiveQueues(context.owner());
         }
     }
 
-    public void bind(String queue, String exchange, String key, Map<String, Object> arguments, Runnable then) {
-        channel.whenChecked(() -> {
-            context.rights().bind(context.queue(queue), context.exchange(exchange), key);
+    public void bind(String queue, String exchange, String key, Map<String, Object> arguments, Runnable onSuccess) {
+        channel.runAuthorized(() -> {
+            context.permissionChecker().checkBind(context.queueName(queue), context.exchangeName(exchange), key);
             channel.await(
-                    context.vhost().bindQueue(queue, exchange, key, arguments, context.owner()), nothing -> then.run());
+                    context.vhost().bindQueue(queue, exchange, key, arguments, context.owner()),
+                    ignored -> onSuccess.run());
         });
     }
 
-    /** @param then gets the number of messages that the queue had */
-    public void delete(String queue, boolean isIfUnused, boolean isIfEmpty, Consumer<Long> then) {
-        channel.whenChecked(() -> {
-            context.rights().deleteQueue(context.queue(queue));
+    /** @param onSuccess gets the number of messages that the queue had */
+    public void delete(String queue, boolean isIfUnused, boolean isIfEmpty, Consumer<Long> onSuccess) {
+        channel.runAuthorized(() -> {
+            context.permissionChecker().checkDeleteQueue(context.queueName(queue));
             channel.await(
                     publisher.afterPublishes(
                             () -> context.vhost().deleteQueue(queue, isIfUnused, isIfEmpty, context.owner())),
-                    then);
+                    onSuccess);
         });
     }
 }

@@ -14,37 +14,38 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChannelTimeouts {
     /** A policy may set a short timeout at any time, so channels are checked this often whatever the node's timeout is. */
-    private static final long CHECK_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long MAX_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ConnectionContext context;
     private final UnackedDeliveries<DeliverySession> unacked;
-    private final Map<DeliverySession, AckTimeoutTracker> timeouts = new HashMap<>();
+    private final Map<DeliverySession, AckTimeoutTracker> trackers = new HashMap<>();
 
     ChannelTimeouts(ConnectionContext context, UnackedDeliveries<DeliverySession> unacked) {
         this.context = context;
         this.unacked = unacked;
     }
 
-    /** The time between two calls of {@link #overdue}. */
-    public static long checkNanos(long usualMillis) {
-        return usualMillis == 0
-                ? CHECK_NANOS_MAX
-                : Math.min(CHECK_NANOS_MAX, AckTimeoutTracker.intervalNanos(usualMillis));
+    /** The time between two calls of {@link #checkForTimeout}. */
+    public static long checkIntervalNanos(long defaultTimeoutMillis) {
+        return defaultTimeoutMillis == 0
+                ? MAX_CHECK_INTERVAL_NANOS
+                : Math.min(MAX_CHECK_INTERVAL_NANOS, AckTimeoutTracker.intervalNanos(defaultTimeoutMillis));
     }
 
     /**
      * The error that closes the channel of this number; null if all deliveries are in time.
      *
-     * @param usualMillis for queues without a timeout of their own; 0: no limit
+     * @param defaultTimeoutMillis for queues without a timeout of their own; 0: no limit
      */
-    public @Nullable BrokerException overdue(int channel, long usualMillis) {
+    public @Nullable BrokerException checkForTimeout(int channel, long defaultTimeoutMillis) {
         Map<DeliverySession, Long> oldest = unacked.oldestBySource();
-        timeouts.keySet().retainAll(oldest.keySet());
+        trackers.keySet().retainAll(oldest.keySet());
         long now = context.clock().nanoTime();
-        for (Map.Entry<DeliverySession, Long> each : oldest.entrySet()) {
-            QueueName queue = each.getKey().queue().name();
-            long millis = context.vhost().consumerTimeoutMillis(queue).orElse(usualMillis);
-            if (millis > 0 && timeout(each.getKey(), millis).isOverdue(now, each.getValue(), unacked.nextTag())) {
+        for (Map.Entry<DeliverySession, Long> entry : oldest.entrySet()) {
+            QueueName queue = entry.getKey().queue().name();
+            long millis = context.vhost().consumerTimeoutMillis(queue).orElse(defaultTimeoutMillis);
+            if (millis > 0
+                    && trackerFor(entry.getKey(), millis).checkOverdue(now, entry.getValue(), unacked.nextTag())) {
                 return new BrokerException(
                         BrokerException.Kind.PRECONDITION_FAILED,
                         "delivery acknowledgement on channel " + channel + " timed out. Timeout value used: " + millis
@@ -54,12 +55,12 @@ public final class ChannelTimeouts {
         return null;
     }
 
-    private AckTimeoutTracker timeout(DeliverySession session, long millis) {
-        AckTimeoutTracker timeout = timeouts.get(session);
-        if (timeout == null || timeout.millis() != millis) {
-            timeout = new AckTimeoutTracker(millis);
-            timeouts.put(session, timeout);
+    private AckTimeoutTracker trackerFor(DeliverySession session, long millis) {
+        AckTimeoutTracker tracker = trackers.get(session);
+        if (tracker == null || tracker.timeoutMillis() != millis) {
+            tracker = new AckTimeoutTracker(millis);
+            trackers.put(session, tracker);
         }
-        return timeout;
+        return tracker;
     }
 }

@@ -35,9 +35,9 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     private final ConnectionContext context;
     private final ChannelPublisher publisher;
     private final ChannelConsumers consumers;
-    private final Transaction<BufferedPublish, DeliverySession> held = new Transaction<>();
+    private final Transaction<BufferedPublish, DeliverySession> buffered = new Transaction<>();
     private Phase phase = Phase.NONE;
-    private long heldBytes;
+    private long bufferedBytes;
     /** The number of the first publish of the running commit. */
     private long firstNumber;
 
@@ -46,7 +46,7 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
 
     private boolean isWaitingForCopies;
     private boolean isRefused;
-    private @Nullable CompletableFuture<Void> committing;
+    private @Nullable CompletableFuture<Void> pendingCommit;
 
     /** A publish that waits for the commit. */
     private record BufferedPublish(IncomingPublish content, RoutedMessage routed, int bytes) {}
@@ -70,79 +70,79 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
         return phase != Phase.NONE;
     }
 
-    int publishes() {
-        return held.publishes();
+    int publishCount() {
+        return buffered.publishCount();
     }
 
-    int settlements() {
-        return held.settlements();
+    int settlementCount() {
+        return buffered.settlementCount();
     }
 
     /** Enters transaction mode. Does nothing more when the channel is in it already. */
-    public void select(Runnable done) {
-        if (publisher.isConfirm()) {
+    public void select(Runnable onSelected) {
+        if (publisher.isConfirmMode()) {
             throw new BrokerException(
                     BrokerException.Kind.PRECONDITION_FAILED, "cannot switch from confirm to tx mode");
         }
         if (isSelected()) {
-            done.run();
+            onSelected.run();
             return;
         }
         phase = Phase.HOLDING;
-        publisher.holdPublishes(this);
-        consumers.holdSettlements(this);
-        channel.await(consumers.identify(), nothing -> done.run());
+        publisher.bufferPublishes(this);
+        consumers.bufferSettlements(this);
+        channel.await(consumers.requestMessageIds(), ignored -> onSelected.run());
     }
 
     @Override
-    public void publish(IncomingPublish content, RoutedMessage routed) {
-        int bytes = content.message().memoryBytes();
+    public void publish(IncomingPublish incomingPublish, RoutedMessage routed) {
+        int bytes = incomingPublish.message().memoryBytes();
         if (!routed.queues().equals(lastQueues)) {
             lastQueues = routed.queues();
             bytes += Integer.BYTES * Math.max(0, lastQueues.size() - 1);
         }
-        String refusal = context.window().hold(bytes);
+        String refusal = context.window().reserveForTransaction(bytes);
         if (refusal != null) {
             throw tooLarge(refusal);
         }
-        heldBytes += bytes;
-        if (!held.publish(new BufferedPublish(
-                content, new RoutedMessage(routed.message(), lastQueues, routed.replies()), bytes))) {
+        bufferedBytes += bytes;
+        if (!buffered.publish(new BufferedPublish(
+                incomingPublish, new RoutedMessage(routed.message(), lastQueues, routed.replies()), bytes))) {
             throw tooLarge();
         }
-        context.reading().published();
+        context.readingGate().onPublished();
     }
 
     @Override
     public void settle(long tag, DeliverySession session, long number, Settlement settlement) {
-        if (!held.settle(tag, session, number, settlement)) {
+        if (!buffered.settle(tag, session, number, settlement)) {
             consumers.restore(tag, session, number);
             throw tooLarge();
         }
     }
 
     private static BrokerException tooLarge() {
-        return tooLarge("more than " + Transaction.STEPS_MAX + " publishes and acknowledgements");
+        return tooLarge("more than " + Transaction.MAX_OPERATIONS + " publishes and acknowledgements");
     }
 
-    public static BrokerException tooLarge(String why) {
-        return new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "transaction too large: " + why);
+    public static BrokerException tooLarge(String reason) {
+        return new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "transaction too large: " + reason);
     }
 
-    public void commit(Runnable committed) {
+    public void commit(Runnable onCommitted) {
         checkSelected();
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        committing = done;
+        CompletableFuture<Void> commitFuture = new CompletableFuture<>();
+        pendingCommit = commitFuture;
         isRefused = false;
         firstNumber = publisher.nextNumber();
         phase = Phase.PUBLISHING;
         advance();
-        channel.await(done, nothing -> committed.run());
+        channel.await(commitFuture, ignored -> onCommitted.run());
     }
 
     public void rollback() {
         checkSelected();
-        end();
+        discard();
     }
 
     private void checkSelected() {
@@ -154,41 +154,41 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     /**
      * Forgets the transaction, because of a rollback or because the channel closes. Its deliveries are unsettled again.
      */
-    void end() {
-        held.rollback(consumers::restore);
-        context.window().release(heldBytes);
-        heldBytes = 0;
+    void discard() {
+        buffered.rollback(consumers::restore);
+        context.window().releaseForTransaction(bufferedBytes);
+        bufferedBytes = 0;
         lastQueues = List.of();
-        committing = null;
+        pendingCommit = null;
     }
 
     @Override
-    public void answered(long number, boolean isConfirmed) {
+    public void onPublishResult(long number, boolean isConfirmed) {
         isRefused |= !isConfirmed && number >= firstNumber;
     }
 
     /** Continues a commit as far as it may: at its start, and whenever queues have answered. */
     @Override
     public void advance() {
-        CompletableFuture<Void> done = committing;
-        if (done == null || isWaitingForCopies) {
+        CompletableFuture<Void> commitFuture = pendingCommit;
+        if (commitFuture == null || isWaitingForCopies) {
             return;
         }
         if (phase == Phase.PUBLISHING) {
-            publishHeld();
-            if (!isWaitingForCopies && held.publishes() == 0 && publisher.unanswered() == 0) {
-                isRefused |= !isRefused && !settleHeld();
+            publishBuffered();
+            if (!isWaitingForCopies && buffered.publishCount() == 0 && publisher.inFlightCount() == 0) {
+                isRefused |= !isRefused && !settleBuffered();
                 phase = Phase.SETTLING;
             }
         }
-        if (phase == Phase.SETTLING && publisher.unanswered() == 0) {
+        if (phase == Phase.SETTLING && publisher.inFlightCount() == 0) {
             phase = Phase.HOLDING;
-            committing = null;
+            pendingCommit = null;
             if (isRefused) {
-                done.completeExceptionally(
+                commitFuture.completeExceptionally(
                         new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "partial tx completion"));
             } else {
-                done.complete(null);
+                commitFuture.complete(null);
             }
         }
     }
@@ -197,20 +197,20 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
      * Publishes as much as the window allows, and always one message: publishes of other channels may fill the window,
      * and their answers do not continue this commit.
      */
-    private void publishHeld() {
-        while (publisher.unanswered() == 0 || !context.window().isFull()) {
-            BufferedPublish next = held.nextPublish();
+    private void publishBuffered() {
+        while (publisher.inFlightCount() == 0 || !context.window().isFull()) {
+            BufferedPublish next = buffered.pollPublish();
             if (next == null) {
                 return;
             }
             CompletionStage<Void> enqueued =
-                    publisher.enqueue(next.content, context.vhost().current(next.routed));
+                    publisher.enqueue(next.content, context.vhost().refreshHandles(next.routed));
             if (enqueued != null) {
                 isWaitingForCopies = true;
                 // The publisher calls advance() at the end of that batch.
                 enqueued.thenRun(() -> {
                     isWaitingForCopies = false;
-                    if (committing != null) {
+                    if (pendingCommit != null) {
                         release(next);
                     }
                 });
@@ -221,8 +221,8 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     }
 
     private void release(BufferedPublish published) {
-        heldBytes -= published.bytes;
-        context.window().release(published.bytes);
+        bufferedBytes -= published.bytes;
+        context.window().releaseForTransaction(published.bytes);
     }
 
     /**
@@ -231,31 +231,31 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
      *
      * @return false when the ids of acked messages are unknown, because the queue's leader was lost before it sent them
      */
-    private boolean settleHeld() {
-        Map<QueueHandle, IdRangeSetBuilder> acked = new IdentityHashMap<>();
-        boolean[] isUnknown = new boolean[1];
-        held.forEachRun((session, from, to, settlement) -> {
-            IdRangeSetBuilder ids = acked.computeIfAbsent(session.queue(), queue -> new IdRangeSetBuilder());
-            Subscription at = session.subscription();
+    private boolean settleBuffered() {
+        Map<QueueHandle, IdRangeSetBuilder> ackedIdsByQueue = new IdentityHashMap<>();
+        boolean[] hasUnknownIds = new boolean[1];
+        buffered.forEachRange((session, from, to, settlement) -> {
+            IdRangeSetBuilder ids = ackedIdsByQueue.computeIfAbsent(session.queue(), queue -> new IdRangeSetBuilder());
+            Subscription subscription = session.subscription();
             if (settlement == Settlement.ACK) {
-                isUnknown[0] |= at == null || at.identified(from, to, ids) <= to - from;
+                hasUnknownIds[0] |= subscription == null || subscription.collectMessageIds(from, to, ids) <= to - from;
             }
         });
-        if (isUnknown[0]) {
+        if (hasUnknownIds[0]) {
             return false;
         }
-        apply(false);
-        acked.forEach((queue, ids) -> publisher.settle(queue, ids.build()));
-        apply(true);
-        consumers.applied();
-        held.done();
+        applySettlements(false);
+        ackedIdsByQueue.forEach((queue, ids) -> publisher.settle(queue, ids.build()));
+        applySettlements(true);
+        consumers.onSettlementsApplied();
+        buffered.clear();
         return true;
     }
 
-    private void apply(boolean isOfAcks) {
-        held.forEachRun((session, from, to, settlement) -> {
-            if (isOfAcks == (settlement == Settlement.ACK)) {
-                consumers.apply(session, from, to, settlement);
+    private void applySettlements(boolean forAcks) {
+        buffered.forEachRange((session, from, to, settlement) -> {
+            if (forAcks == (settlement == Settlement.ACK)) {
+                consumers.applySettlement(session, from, to, settlement);
             }
         });
     }

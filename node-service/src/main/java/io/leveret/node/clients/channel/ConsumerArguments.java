@@ -13,7 +13,7 @@ final class ConsumerArguments {
     private static final String PRIORITY = "x-priority";
     private static final String CANCEL_ON_FAILOVER = "x-cancel-on-ha-failover";
     private static final String CREDIT = "x-credit";
-    private static final String STREAM = "x-stream-";
+    private static final String STREAM_PREFIX = "x-stream-";
 
     private ConsumerArguments() {}
 
@@ -22,18 +22,18 @@ final class ConsumerArguments {
      *
      * @param queue the name of the queue and its vhost, as errors show them
      */
-    static Optional<String> fault(Map<String, ? extends @Nullable Object> arguments, String queue) {
-        for (Map.Entry<String, ? extends @Nullable Object> each : arguments.entrySet()) {
-            String what = fault(each.getKey(), each.getValue());
-            if (!what.isEmpty()) {
-                return Optional.of("invalid arg '" + each.getKey() + "' for queue " + queue + ": " + what);
+    static Optional<String> validate(Map<String, ? extends @Nullable Object> arguments, String queue) {
+        for (Map.Entry<String, ? extends @Nullable Object> entry : arguments.entrySet()) {
+            String error = validate(entry.getKey(), entry.getValue());
+            if (!error.isEmpty()) {
+                return Optional.of("invalid arg '" + entry.getKey() + "' for queue " + queue + ": " + error);
             }
         }
         return Optional.empty();
     }
 
-    private static String fault(String name, @Nullable Object value) {
-        if (name.startsWith(STREAM)) {
+    private static String validate(String name, @Nullable Object value) {
+        if (name.startsWith(STREAM_PREFIX)) {
             return "only streams have it, and this is a queue";
         }
         return switch (name) {

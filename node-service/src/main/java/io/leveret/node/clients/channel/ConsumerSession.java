@@ -22,27 +22,27 @@ import java.util.ArrayDeque;
  * is held back.
  */
 final class ConsumerSession extends DeliverySession {
-    private final Host channel;
+    private final Host host;
     private final ConnectionContext context;
     private final int channelNumber;
-    private final SendBuffer out;
+    private final SendBuffer sendBuffer;
     private final QueueHandle queue;
     private final SubscriptionOptions options;
     private final boolean isNoAck;
     private final ChannelContext.DeliveryWriter writer;
-    private final ArrayDeque<BufferedDelivery> held = new ArrayDeque<>();
+    private final ArrayDeque<BufferedDelivery> bufferedDeliveries = new ArrayDeque<>();
     /** The deliveries that {@link ChannelPrefetch} counts against the share of this consumer. */
-    long served;
+    long servedCount;
 
-    private int limit;
+    private int channelPrefetch;
     private boolean isCancelled;
     private boolean isCancelledAtQueue;
     private boolean isPaused;
     private boolean isActive;
     /** The event of its creation was published, and that of its end was not. */
-    private boolean isAnnounced;
+    private boolean isCreatedEventSent;
     /** The queue has found this consumer not writable, and waits for {@link Subscription#resume}. */
-    private volatile boolean hasRefused;
+    private volatile boolean needsResume;
 
     /** The channel's consumers, of which this is one. */
     interface Host {
@@ -56,13 +56,13 @@ final class ConsumerSession extends DeliverySession {
         boolean isPrefetchReached();
 
         /** Pauses every consumer of the channel until the client settles deliveries. This one then needs a turn. */
-        void pauseForPrefetch(ConsumerSession waiting);
+        void pauseForPrefetch(ConsumerSession consumer);
 
         /** Sends one delivery to the client. */
         void deliver(ConsumerSession session, long number, Message message, boolean isRedelivered);
 
         /** The queue has ended this consumer. */
-        void cancelledByQueue(ConsumerSession session);
+        void onCancelledByQueue(ConsumerSession session);
     }
 
     /**
@@ -70,21 +70,21 @@ final class ConsumerSession extends DeliverySession {
      * @param isNoAck whether the client does not acknowledge. Then the channel may do so, see {@code options}
      */
     ConsumerSession(
-            Host channel,
+            Host host,
             ConnectionContext context,
-            ChannelContext wire,
+            ChannelContext channelContext,
             QueueHandle queue,
             SubscriptionOptions options,
             boolean isNoAck) {
-        super(context.executor(), channel::isTransactional, channel.countsOf(queue));
-        this.channel = channel;
+        super(context.executor(), host::isTransactional, host.countsOf(queue));
+        this.host = host;
         this.context = context;
-        this.channelNumber = wire.number();
-        this.out = context.out();
+        this.channelNumber = channelContext.number();
+        this.sendBuffer = context.sendBuffer();
         this.queue = queue;
         this.options = options;
         this.isNoAck = isNoAck;
-        this.writer = wire.writerFor(options.consumerTag());
+        this.writer = channelContext.writerFor(options.consumerTag());
     }
 
     @Override
@@ -106,122 +106,124 @@ final class ConsumerSession extends DeliverySession {
 
     @Override
     public boolean isWritable() {
-        if (out.isWritable()) {
+        if (sendBuffer.isWritable()) {
             return true;
         }
         // The socket may become writable just here. Asking again after the mark is set makes sure that it is noticed.
-        hasRefused = true;
-        return out.isWritable();
+        needsResume = true;
+        return sendBuffer.isWritable();
     }
 
     @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
-        Subscription at = subscription();
+        Subscription subscription = subscription();
         if (isClosed()) {
             return;
-        } else if (!isActive || at == null) {
-            held.add(new BufferedDelivery(number, message, isRedelivered));
+        } else if (!isActive || subscription == null) {
+            bufferedDeliveries.add(new BufferedDelivery(number, message, isRedelivered));
         } else if (isCancelled) {
-            at.giveBack(number);
-        } else if (!options.isNoAck() && channel.isPrefetchReached()) {
+            subscription.returnUndelivered(number);
+        } else if (!options.isNoAck() && host.isPrefetchReached()) {
             // A consumer that came after the others were paused must be paused, too. Otherwise the queue would at once
             // deliver the message to it again.
             pause();
-            channel.pauseForPrefetch(this);
-            at.giveBack(number);
+            host.pauseForPrefetch(this);
+            subscription.returnUndelivered(number);
         } else {
-            channel.deliver(this, number, message, isRedelivered);
+            host.deliver(this, number, message, isRedelivered);
         }
     }
 
     @Override
-    public void cancelled(CancelReason reason) {
+    public void onCancelled(CancelReason reason) {
         if (!isClosed() && !isCancelled) {
             isCancelled = true;
-            ended();
-            channel.cancelledByQueue(this);
+            publishDeletedEvent();
+            host.onCancelledByQueue(this);
         }
     }
 
     /** Consume-ok was sent: deliveries may follow. */
     void activate() {
         isActive = true;
-        isAnnounced = true;
-        context.events().consumerCreated(context, channelNumber, queue.name(), options, isNoAck);
+        isCreatedEventSent = true;
+        context.events().onConsumerCreated(context, channelNumber, queue.name(), options, isNoAck);
         if (isCancelled || isClosed()) {
-            ended();
+            publishDeletedEvent();
         }
-        for (BufferedDelivery each = held.poll(); each != null; each = held.poll()) {
-            deliver(each.number, each.message, each.isRedelivered);
+        for (BufferedDelivery delivery = bufferedDeliveries.poll();
+                delivery != null;
+                delivery = bufferedDeliveries.poll()) {
+            deliver(delivery.number, delivery.message, delivery.isRedelivered);
         }
-        writable();
+        onWritable();
     }
 
-    private void ended() {
-        if (isAnnounced) {
-            isAnnounced = false;
-            context.events().consumerDeleted(context, channelNumber, queue.name(), options.consumerTag());
+    private void publishDeletedEvent() {
+        if (isCreatedEventSent) {
+            isCreatedEventSent = false;
+            context.events().onConsumerDeleted(context, channelNumber, queue.name(), options.consumerTag());
         }
     }
 
     @Override
     void close() {
-        ended();
+        publishDeletedEvent();
         super.close();
     }
 
     /** The socket accepts more bytes again. */
-    void writable() {
-        Subscription at = subscription();
-        if (hasRefused && isActive && at != null && !isClosed() && !isCancelled) {
-            hasRefused = false;
+    void onWritable() {
+        Subscription subscription = subscription();
+        if (needsResume && isActive && subscription != null && !isClosed() && !isCancelled) {
+            needsResume = false;
             if (!isPaused) {
-                at.resume();
+                subscription.resume();
             }
         }
     }
 
     /** Tells the queue the channel's prefetch, which no single consumer can exceed. 0: there is none. */
-    void limit(int deliveries) {
-        Subscription at = subscription();
-        if (at != null && !isNoAck && deliveries != limit) {
-            limit = deliveries;
-            at.limit(deliveries);
+    void setChannelPrefetch(int deliveries) {
+        Subscription subscription = subscription();
+        if (subscription != null && !isNoAck && deliveries != channelPrefetch) {
+            channelPrefetch = deliveries;
+            subscription.setMaxUnsettled(deliveries);
         }
     }
 
     /** The channel's prefetch is used up. */
     void pause() {
-        Subscription at = subscription();
-        if (!isPaused && at != null && !isCancelled) {
+        Subscription subscription = subscription();
+        if (!isPaused && subscription != null && !isCancelled) {
             isPaused = true;
-            at.pause();
+            subscription.pause();
         }
     }
 
     /** The channel's prefetch allows more deliveries again. */
-    void unpause() {
-        Subscription at = subscription();
-        if (isPaused && at != null && !isCancelled) {
+    void resume() {
+        Subscription subscription = subscription();
+        if (isPaused && subscription != null && !isCancelled) {
             isPaused = false;
-            at.resume();
+            subscription.resume();
         }
     }
 
     /** The client cancels the consumer: further deliveries return to the queue. */
     void cancel() {
         isCancelled = true;
-        ended();
+        publishDeletedEvent();
         cancelAtQueue();
     }
 
     /** Cancels the subscription. Deliveries that are on their way still go to the client. */
     void cancelAtQueue() {
-        Subscription at = subscription();
-        if (at != null && !isClosed() && !isCancelledAtQueue) {
+        Subscription subscription = subscription();
+        if (subscription != null && !isClosed() && !isCancelledAtQueue) {
             isCancelledAtQueue = true;
             flushAcks();
-            at.cancel();
+            subscription.cancel();
         }
     }
 

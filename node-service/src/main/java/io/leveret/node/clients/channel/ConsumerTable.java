@@ -21,13 +21,14 @@ final class ConsumerTable {
 
     /** @throws BrokerException when the channel or the node has no room for another consumer */
     void add(ConsumerSession session) {
-        long most = context.limits().consumers().consumersMax();
-        if (most >= 0 && sessions.size() >= most) {
+        long maxConsumers = context.limits().consumers().maxConsumers();
+        if (maxConsumers >= 0 && sessions.size() >= maxConsumers) {
             throw new BrokerException(
-                    BrokerException.Kind.NOT_ALLOWED, "reached maximum (" + most + ") of consumers per channel");
+                    BrokerException.Kind.NOT_ALLOWED,
+                    "reached maximum (" + maxConsumers + ") of consumers per channel");
         }
         AdmissionController.Permit permit = context.admission()
-                .consumer(
+                .requestConsumer(
                         context.login().user(),
                         context.vhost().name(),
                         session.options().arguments(),

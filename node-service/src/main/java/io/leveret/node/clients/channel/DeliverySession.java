@@ -23,7 +23,7 @@ abstract class DeliverySession extends UnackedDeliveries.Source implements Subsc
     private Subscription subscription;
 
     private boolean isClosed;
-    private boolean isFlushPlanned;
+    private boolean isFlushScheduled;
     private long ackFrom;
     private long ackTo;
 
@@ -43,15 +43,15 @@ abstract class DeliverySession extends UnackedDeliveries.Source implements Subsc
     }
 
     @Override
-    public final boolean wantsIds() {
+    public final boolean needsMessageIds() {
         return isTransactional.getAsBoolean();
     }
 
     /** The queue has accepted the subscription. */
-    final void opened(Subscription opened) {
-        subscription = opened;
+    final void onSubscribed(Subscription newSubscription) {
+        subscription = newSubscription;
         if (isClosed) {
-            opened.close();
+            newSubscription.close();
         }
     }
 
@@ -78,10 +78,10 @@ abstract class DeliverySession extends UnackedDeliveries.Source implements Subsc
             ackFrom = from;
             ackTo = to;
         }
-        if (!isFlushPlanned) {
-            isFlushPlanned = true;
+        if (!isFlushScheduled) {
+            isFlushScheduled = true;
             executor.atEndOfBatch(() -> {
-                isFlushPlanned = false;
+                isFlushScheduled = false;
                 flushAcks();
             });
         }

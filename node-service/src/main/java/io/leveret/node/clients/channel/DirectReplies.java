@@ -17,19 +17,19 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Direct reply-to on one channel. The client consumes from {@value ReplyAddress#NAME}, which is not a queue, and
+ * Direct reply-to on one channel. The client consumes from {@value ReplyAddress#PSEUDO_QUEUE}, which is not a queue, and
  * publishes requests with this name as reply_to. The channel replaces the name by its own address. Answers that are
  * published to the address are delivered to the consumer, without acknowledgement. A channel has one such consumer.
  * Used on the connection's event loop.
  *
- * <p>Bound: further answers are dropped while the client leaves {@link #PENDING_BYTES_MAX} unread.
+ * <p>Bound: further answers are dropped while the client leaves {@link #MAX_PENDING_BYTES} unread.
  */
 public final class DirectReplies implements ReplyConsumer {
-    public static final int PENDING_BYTES_MAX = 16 << 20;
+    public static final int MAX_PENDING_BYTES = 16 << 20;
 
-    private static final byte[] NAME = ReplyAddress.NAME.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] PSEUDO_QUEUE_BYTES = ReplyAddress.PSEUDO_QUEUE.getBytes(StandardCharsets.US_ASCII);
 
-    private final BiConsumer<ChannelContext.DeliveryWriter, Message> toClient;
+    private final BiConsumer<ChannelContext.DeliveryWriter, Message> replySender;
     private final ConnectionContext context;
 
     @Nullable
@@ -39,21 +39,21 @@ public final class DirectReplies implements ReplyConsumer {
 
     private String consumerTag = "";
 
-    /** @param toClient delivers an answer to the consumer */
-    DirectReplies(BiConsumer<ChannelContext.DeliveryWriter, Message> toClient, ConnectionContext context) {
-        this.toClient = toClient;
+    /** @param replySender delivers an answer to the consumer */
+    DirectReplies(BiConsumer<ChannelContext.DeliveryWriter, Message> replySender, ConnectionContext context) {
+        this.replySender = replySender;
         this.context = context;
     }
 
     /** Starts the consumer. @param tag chosen by the client, or generated */
-    void consume(boolean isNoAck, String tag, ChannelContext.DeliveryWriter toConsumer) {
+    void consume(boolean isNoAck, String tag, ChannelContext.DeliveryWriter deliveryWriter) {
         if (!isNoAck) {
             throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "reply consumer cannot acknowledge");
         } else if (address != null) {
             throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "reply consumer already set");
         }
         consumerTag = tag;
-        writer = toConsumer;
+        writer = deliveryWriter;
         address = context.vhost().replies().open(this);
     }
 
@@ -62,36 +62,37 @@ public final class DirectReplies implements ReplyConsumer {
     }
 
     /** Whether the reply_to of these properties is the name that the channel replaces by its address. */
-    public static boolean isAskedFor(PropertyIndex properties) {
-        return properties.is(Property.REPLY_TO, NAME);
+    public static boolean usesDirectReplyTo(PropertyIndex properties) {
+        return properties.hasValue(Property.REPLY_TO, PSEUDO_QUEUE_BYTES);
     }
 
     /** Replaces the name in reply_to by this channel's address. Returns other messages as they are. */
     Message withAddress(Message request) {
         MessageProperties properties = MessageProperties.of(request);
-        if (!ReplyAddress.NAME.equals(properties.text(Property.REPLY_TO))) {
+        if (!ReplyAddress.PSEUDO_QUEUE.equals(properties.text(Property.REPLY_TO))) {
             return request;
         }
-        ReplyAddress own = address;
-        if (own == null) {
+        ReplyAddress replyAddress = address;
+        if (replyAddress == null) {
             throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "fast reply consumer does not exist");
         }
-        byte[] header =
-                properties.toBuilder().text(Property.REPLY_TO, own.name()).toBytes();
+        byte[] header = properties.toBuilder()
+                .text(Property.REPLY_TO, replyAddress.name())
+                .toBytes();
         return new Message(request.exchange(), request.routingKey(), header, request.body(), request.isPersistent());
     }
 
     /**
      * Whether the channel with this reply address is open. A declare of the address asks for this, and creates nothing.
      */
-    public CompletionStage<Boolean> isThere(String name) {
-        if (name.equals(ReplyAddress.NAME)) {
+    public CompletionStage<Boolean> addressExists(String name) {
+        if (name.equals(ReplyAddress.PSEUDO_QUEUE)) {
             return CompletableFuture.completedFuture(true);
         }
-        ReplyAddress asked = ReplyAddress.parse(name);
-        return asked == null
+        ReplyAddress parsed = ReplyAddress.parse(name);
+        return parsed == null
                 ? CompletableFuture.completedFuture(false)
-                : context.vhost().replies().isOpen(asked);
+                : context.vhost().replies().isOpen(parsed);
     }
 
     @Override
@@ -101,8 +102,8 @@ public final class DirectReplies implements ReplyConsumer {
 
     @Override
     public void deliver(Message message) {
-        if (address != null && context.out().pendingBytes() < PENDING_BYTES_MAX) {
-            toClient.accept(Objects.requireNonNull(writer), message);
+        if (address != null && context.sendBuffer().pendingBytes() < MAX_PENDING_BYTES) {
+            replySender.accept(Objects.requireNonNull(writer), message);
         }
     }
 

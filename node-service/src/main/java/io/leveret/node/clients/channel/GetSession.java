@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 final class GetSession extends DeliverySession {
     private final QueueHandle queue;
     private final boolean isNoAck;
-    private final Runnable whenCancelled;
+    private final Runnable cancelCallback;
 
     @Nullable
-    private GetDelivery got;
+    private GetDelivery fetched;
 
     GetSession(
             SerialExecutor executor,
@@ -22,11 +22,11 @@ final class GetSession extends DeliverySession {
             QueueHandle queue,
             DeliveryCounts counts,
             boolean isNoAck,
-            Runnable whenCancelled) {
+            Runnable cancelCallback) {
         super(executor, isTransactional, counts);
         this.queue = queue;
         this.isNoAck = isNoAck;
-        this.whenCancelled = whenCancelled;
+        this.cancelCallback = cancelCallback;
     }
 
     @Override
@@ -46,20 +46,20 @@ final class GetSession extends DeliverySession {
 
     @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
-        got = new GetDelivery(number, message, isRedelivered);
+        fetched = new GetDelivery(number, message, isRedelivered);
     }
 
     @Override
-    public void cancelled(CancelReason reason) {
-        whenCancelled.run();
+    public void onCancelled(CancelReason reason) {
+        cancelCallback.run();
     }
 
     /** Removes and returns the message of the last request; null when the queue was empty. */
     @Nullable
     GetDelivery take() {
-        GetDelivery taken = got;
-        got = null;
-        return taken;
+        GetDelivery result = fetched;
+        fetched = null;
+        return result;
     }
 
     /** The message of one request. */

@@ -24,30 +24,33 @@ public final class OpenChannel {
     private final ChannelTransaction transaction;
     private final ChannelQueues queues;
 
-    /** @param isGone whether the connection has ended. Any thread */
+    /** @param isConnectionClosed whether the connection has ended. Any thread */
     public OpenChannel(
-            ChannelContext channel, ConnectionContext context, ConnectionRegistry registry, BooleanSupplier isGone) {
+            ChannelContext channel,
+            ConnectionContext context,
+            ConnectionRegistry registry,
+            BooleanSupplier isConnectionClosed) {
         this.channel = channel;
         this.context = context;
         this.registry = registry;
         permit = context.admission()
-                .channel(context.login().user(), context.vhost().name(), context.executor());
+                .requestChannel(context.login().user(), context.vhost().name(), context.executor());
         counters = new ChannelCounters(registry.totals());
         consumers = new ChannelConsumers(channel, context, counters);
         publisher = new ChannelPublisher(channel, context, counters, consumers.replies());
         transaction = new ChannelTransaction(channel, context, publisher, consumers);
-        queues = new ChannelQueues(channel, context, publisher, isGone);
-        registry.channelOpened();
-        context.events().channelOpened(context, channel.number());
+        queues = new ChannelQueues(channel, context, publisher, isConnectionClosed);
+        registry.onChannelOpened();
+        context.events().onChannelOpened(context, channel.number());
     }
 
     /** Suspends the channel until the limits have let it in. It fails if they do not. */
-    public void awaitAdmission(Runnable then) {
+    public void awaitAdmission(Runnable onAdmitted) {
         channel.await(permit.decision(), refusal -> {
             if (refusal != null) {
                 throw new BrokerException(BrokerException.Kind.NOT_ALLOWED, refusal);
             }
-            then.run();
+            onAdmitted.run();
         });
     }
 
@@ -67,21 +70,21 @@ public final class OpenChannel {
         return transaction;
     }
 
-    /** Its queues get back what is unsettled. It is listed until {@link #free}. */
-    public void end() {
-        transaction.end();
+    /** Its queues get back what is unsettled. It is listed until {@link #release}. */
+    public void close() {
+        transaction.discard();
         consumers.close();
         publisher.close();
     }
 
-    public void free() {
-        registry.channelClosed(context.vhost().name(), counters);
-        context.events().channelClosed(context, channel.number());
+    public void release() {
+        registry.onChannelClosed(context.vhost().name(), counters);
+        context.events().onChannelClosed(context, channel.number());
         permit.release();
     }
 
     public ChannelStatistics statistics(
-            InetSocketAddress peer, boolean isRunning, long usedAtMillis, long usualTimeoutMillis) {
+            InetSocketAddress peer, boolean isRunning, long lastUsedMillis, long defaultTimeoutMillis) {
         return new ChannelStatistics(
                 channel.name(),
                 context.name(),
@@ -91,19 +94,19 @@ public final class OpenChannel {
                 peer.getAddress().getHostAddress(),
                 peer.getPort(),
                 isRunning ? "running" : "closing",
-                usedAtMillis,
-                consumers.unacked(),
-                publisher.unconfirmed(),
-                transaction.publishes(),
-                transaction.settlements(),
+                lastUsedMillis,
+                consumers.unackedCount(),
+                publisher.unconfirmedCount(),
+                transaction.publishCount(),
+                transaction.settlementCount(),
                 consumers.prefetch(),
                 consumers.globalPrefetch(),
                 transaction.isSelected(),
-                publisher.isConfirm(),
+                publisher.isConfirmMode(),
                 counters.report(),
                 counters.exchanges.snapshot(),
-                publisher.copies(),
+                publisher.queuePublishCounts(),
                 counters.deliveries(),
-                consumers.statistics(usualTimeoutMillis));
+                consumers.statistics(defaultTimeoutMillis));
     }
 }

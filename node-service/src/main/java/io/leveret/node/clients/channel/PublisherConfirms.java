@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <em>waits</em> for one answer of each queue, then is <em>answered</em>. A single refusal makes the confirm a nack.
  * The first publish after {@link #select} has delivery tag 1.
  *
- * <p>Confirms are sent at the end of a batch ({@link #collect}). The answered publishes before the first one that waits
+ * <p>Confirms are sent at the end of a batch ({@link #flush}). The answered publishes before the first one that waits
  * are confirmed with {@code multiple}, once for each range of acks or nacks. The publishes after it are confirmed one
  * by one, so that a slow queue does not delay the confirms of others.
  *
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * their way.
  */
 final class PublisherConfirms {
-    private static final int CAPACITY_MIN = 64;
+    private static final int INITIAL_CAPACITY = 64;
     /** Marks a publish that is not routed yet: larger than the number of queues that a message can reach. */
     private static final int OPEN = 1 << 24;
 
@@ -29,14 +29,14 @@ final class PublisherConfirms {
     private static final byte EMITTED = 2;
 
     private final PublishWindow window;
-    private int[] left = new int[CAPACITY_MIN];
-    private @Nullable Charge[] charges = new Charge[CAPACITY_MIN];
-    private byte[] flags = new byte[CAPACITY_MIN];
+    private int[] pendingResults = new int[INITIAL_CAPACITY];
+    private @Nullable Charge[] charges = new Charge[INITIAL_CAPACITY];
+    private byte[] flags = new byte[INITIAL_CAPACITY];
     /** The lowest number that is not answered, or is answered and not collected yet. */
-    private long first = 1;
+    private long firstNumber = 1;
 
-    private long next = 1;
-    private int waiting;
+    private long nextNumber = 1;
+    private int pendingCount;
     /** Lower numbers have moved to the stalled part of the pool. */
     private long nextUnstalled = 1;
 
@@ -45,8 +45,8 @@ final class PublisherConfirms {
     /** The number of the publish before the one with delivery tag 1. */
     private long tagBase;
 
-    private long[] early = new long[CAPACITY_MIN];
-    private int earlyCount;
+    private long[] outOfOrder = new long[INITIAL_CAPACITY];
+    private int outOfOrderCount;
 
     PublisherConfirms(PublishWindow window) {
         this.window = window;
@@ -56,7 +56,7 @@ final class PublisherConfirms {
     void select() {
         if (!isSelected) {
             isSelected = true;
-            tagBase = next - 1;
+            tagBase = nextNumber - 1;
         }
     }
 
@@ -66,43 +66,43 @@ final class PublisherConfirms {
 
     /** The number that the next publish gets. */
     long nextNumber() {
-        return next;
+        return nextNumber;
     }
 
     /** Starts a publish that was added to the window. @return its number */
     long open(Charge charge) {
-        if (next - first == left.length) {
+        if (nextNumber - firstNumber == pendingResults.length) {
             grow();
         }
-        int slot = slot(next);
-        left[slot] = OPEN;
+        int slot = slot(nextNumber);
+        pendingResults[slot] = OPEN;
         charges[slot] = charge;
         flags[slot] = 0;
-        waiting++;
-        return next++;
+        pendingCount++;
+        return nextNumber++;
     }
 
     /** The publish was passed to this many queues. Some of them may have answered already. */
-    void routed(long number, int queues) {
+    void onRouted(long number, int queueCount) {
         int slot = slot(number);
-        left[slot] += queues - OPEN;
-        if (left[slot] == 0) {
-            answeredAll(number, slot);
+        pendingResults[slot] += queueCount - OPEN;
+        if (pendingResults[slot] == 0) {
+            complete(number, slot);
         }
     }
 
     /** The answer of one queue. */
-    void answered(long number, boolean isConfirmed) {
-        if (number < first || number >= next || left[slot(number)] == 0) {
+    void onResult(long number, boolean isConfirmed) {
+        if (number < firstNumber || number >= nextNumber || pendingResults[slot(number)] == 0) {
             throw new IllegalStateException("publish " + number + " has all its answers");
         }
         int slot = slot(number);
         if (!isConfirmed) {
             flags[slot] |= REFUSED;
         }
-        left[slot]--;
-        if (left[slot] == 0) {
-            answeredAll(number, slot);
+        pendingResults[slot]--;
+        if (pendingResults[slot] == 0) {
+            complete(number, slot);
         } else if (isAbandoned) {
             charge(slot).releaseCopy();
         } else {
@@ -117,8 +117,8 @@ final class PublisherConfirms {
      * @return false if none is new
      */
     boolean moveToStalled() {
-        long from = Math.max(first, nextUnstalled);
-        for (nextUnstalled = from; nextUnstalled < next; nextUnstalled++) {
+        long from = Math.max(firstNumber, nextUnstalled);
+        for (nextUnstalled = from; nextUnstalled < nextNumber; nextUnstalled++) {
             Charge charge = charges[slot(nextUnstalled)];
             if (charge != null && !charge.moveToStalled()) {
                 break;
@@ -132,98 +132,98 @@ final class PublisherConfirms {
     }
 
     /** Sends the confirms that are due. @return how many publishes they confirm */
-    int collect(Sink sink) {
-        int covered = collectInOrder(sink);
-        for (int i = 0; i < earlyCount; i++) {
-            long number = early[i];
+    int flush(Sink sink) {
+        int confirmedCount = flushInOrder(sink);
+        for (int i = 0; i < outOfOrderCount; i++) {
+            long number = outOfOrder[i];
             int slot = slot(number);
-            if (number >= first && (flags[slot] & EMITTED) == 0) {
+            if (number >= firstNumber && (flags[slot] & EMITTED) == 0) {
                 flags[slot] |= EMITTED;
                 sink.confirm(number - tagBase, false, (flags[slot] & REFUSED) == 0);
-                covered++;
+                confirmedCount++;
             }
         }
-        earlyCount = 0;
-        return covered;
+        outOfOrderCount = 0;
+        return confirmedCount;
     }
 
     /** The number of publishes that wait for an answer. */
-    int waiting() {
-        return waiting;
+    int pendingCount() {
+        return pendingCount;
     }
 
     /**
-     * The channel has closed: its publishes no longer count for the connection. {@link #answered} must still be called
+     * The channel has closed: its publishes no longer count for the connection. {@link #onResult} must still be called
      * for them.
      */
     void abandon() {
         isAbandoned = true;
-        for (long number = first; number < next; number++) {
+        for (long number = firstNumber; number < nextNumber; number++) {
             Charge charge = charges[slot(number)];
             if (charge != null) {
                 window.remove(charge);
             }
         }
-        waiting = 0;
+        pendingCount = 0;
     }
 
-    private int collectInOrder(Sink sink) {
-        int covered = 0;
-        int run = 0;
+    private int flushInOrder(Sink sink) {
+        int confirmedCount = 0;
+        int runLength = 0;
         long runLast = 0;
         int runOutcome = 0;
-        for (; first < next && left[slot(first)] == 0; first++) {
-            int flag = flags[slot(first)];
-            if (!isSelected || first <= tagBase || (flag & EMITTED) != 0) {
+        for (; firstNumber < nextNumber && pendingResults[slot(firstNumber)] == 0; firstNumber++) {
+            int flag = flags[slot(firstNumber)];
+            if (!isSelected || firstNumber <= tagBase || (flag & EMITTED) != 0) {
                 continue;
             }
-            if (run > 0 && (flag & REFUSED) != runOutcome) {
-                sink.confirm(runLast - tagBase, run > 1, runOutcome == 0);
-                covered += run;
-                run = 0;
+            if (runLength > 0 && (flag & REFUSED) != runOutcome) {
+                sink.confirm(runLast - tagBase, runLength > 1, runOutcome == 0);
+                confirmedCount += runLength;
+                runLength = 0;
             }
-            run++;
-            runLast = first;
+            runLength++;
+            runLast = firstNumber;
             runOutcome = flag & REFUSED;
         }
-        if (run > 0) {
-            sink.confirm(runLast - tagBase, run > 1, runOutcome == 0);
+        if (runLength > 0) {
+            sink.confirm(runLast - tagBase, runLength > 1, runOutcome == 0);
         }
-        return covered + run;
+        return confirmedCount + runLength;
     }
 
-    private void answeredAll(long number, int slot) {
+    private void complete(long number, int slot) {
         Charge charge = charge(slot);
         charges[slot] = null;
         charge.release();
         if (isAbandoned) {
             return;
         }
-        waiting--;
+        pendingCount--;
         window.remove(charge);
-        if (number != first && isSelected && number > tagBase) {
-            if (earlyCount == early.length) {
-                early = Arrays.copyOf(early, earlyCount * 2);
+        if (number != firstNumber && isSelected && number > tagBase) {
+            if (outOfOrderCount == outOfOrder.length) {
+                outOfOrder = Arrays.copyOf(outOfOrder, outOfOrderCount * 2);
             }
-            early[earlyCount++] = number;
+            outOfOrder[outOfOrderCount++] = number;
         }
     }
 
     private int slot(long number) {
-        return (int) number & (left.length - 1);
+        return (int) number & (pendingResults.length - 1);
     }
 
     private void grow() {
-        int[] oldLeft = left;
+        int[] oldPendingResults = pendingResults;
         @Nullable Charge[] oldCharges = charges;
         byte[] oldFlags = flags;
-        int oldMask = oldLeft.length - 1;
-        left = new int[oldLeft.length * 2];
-        charges = new Charge[left.length];
-        flags = new byte[left.length];
-        for (long number = first; number < next; number++) {
+        int oldMask = oldPendingResults.length - 1;
+        pendingResults = new int[oldPendingResults.length * 2];
+        charges = new Charge[pendingResults.length];
+        flags = new byte[pendingResults.length];
+        for (long number = firstNumber; number < nextNumber; number++) {
             int from = (int) number & oldMask;
-            left[slot(number)] = oldLeft[from];
+            pendingResults[slot(number)] = oldPendingResults[from];
             charges[slot(number)] = oldCharges[from];
             flags[slot(number)] = oldFlags[from];
         }

@@ -6,39 +6,39 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts what one channel has published to one queue, with a link for each exchange. Nearly always there is one. Used on
- * the connection's event loop. Bound: {@value #EXCHANGES_MAX} exchanges; further ones are not counted.
+ * the connection's event loop. Bound: {@value #MAX_EXCHANGES} exchanges; further ones are not counted.
  */
 final class QueuePublishCounts {
-    static final int EXCHANGES_MAX = 8;
+    static final int MAX_EXCHANGES = 8;
 
     private final String exchange;
-    private final int place;
-    private long copies;
+    private final int depth;
+    private long count;
     private @Nullable QueuePublishCounts next;
 
     QueuePublishCounts(String exchange) {
         this(exchange, 1);
     }
 
-    private QueuePublishCounts(String exchange, int place) {
+    private QueuePublishCounts(String exchange, int depth) {
         this.exchange = exchange;
-        this.place = place;
+        this.depth = depth;
     }
 
-    void published(String to) {
-        if (exchange.equals(to)) {
-            copies++;
-        } else if (place < EXCHANGES_MAX) {
+    void recordPublish(String exchangeName) {
+        if (exchange.equals(exchangeName)) {
+            count++;
+        } else if (depth < MAX_EXCHANGES) {
             if (next == null) {
-                next = new QueuePublishCounts(to, place + 1);
+                next = new QueuePublishCounts(exchangeName, depth + 1);
             }
-            next.published(to);
+            next.recordPublish(exchangeName);
         }
     }
 
     void addTo(List<ChannelStatistics.QueuePublishes> list, String queue) {
-        if (copies > 0) {
-            list.add(new ChannelStatistics.QueuePublishes(exchange, queue, copies));
+        if (count > 0) {
+            list.add(new ChannelStatistics.QueuePublishes(exchange, queue, count));
         }
         if (next != null) {
             next.addTo(list, queue);

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  *                       └────rollback──► publishes are forgotten, and deliveries are unsettled again
  * </pre>
  *
- * <p>Bound: {@link #STEPS_MAX} publishes and settlements; their bytes are bounded with those of the connection's other
- * transactions ({@code PublishWindow.hold}).
+ * <p>Bound: {@link #MAX_OPERATIONS} publishes and settlements; their bytes are bounded with those of the connection's other
+ * transactions ({@code PublishWindow.reserveForTransaction}).
  *
  * @param <P> a publish
  * @param <S> where a delivery came from
  */
 final class Transaction<P, S> {
     /** A commit of this size takes seconds. */
-    static final int STEPS_MAX = 1 << 17;
+    static final int MAX_OPERATIONS = 1 << 17;
 
     private final ArrayDeque<P> publishes = new ArrayDeque<>();
     private final List<PendingSettlement<S>> settlements = new ArrayList<>();
@@ -32,69 +32,71 @@ final class Transaction<P, S> {
 
     /** Holds a publish. @return false when the transaction is full: the publish is not held then */
     boolean publish(P publish) {
-        return hasRoom() && publishes.add(publish);
+        return hasCapacity() && publishes.add(publish);
     }
 
     /** Holds a settlement. @return false when the transaction is full: the settlement is not held then */
     boolean settle(long tag, S source, long number, Settlement settlement) {
-        return hasRoom() && settlements.add(new PendingSettlement<>(tag, source, number, settlement));
+        return hasCapacity() && settlements.add(new PendingSettlement<>(tag, source, number, settlement));
     }
 
-    private boolean hasRoom() {
-        return publishes.size() + settlements.size() < STEPS_MAX;
+    private boolean hasCapacity() {
+        return publishes.size() + settlements.size() < MAX_OPERATIONS;
     }
 
     /** The number of publishes held. */
-    int publishes() {
+    int publishCount() {
         return publishes.size();
     }
 
     /** The number of settlements held. */
-    int settlements() {
+    int settlementCount() {
         return settlements.size();
     }
 
     /** Removes and returns the next publish of a commit; null when there is none. */
     @Nullable
-    P nextPublish() {
+    P pollPublish() {
         return publishes.poll();
     }
 
-    /** Visits all settlements of a commit. They stay held until {@link #done} or {@link #rollback}. */
-    void forEachRun(SettlementRangeVisitor<S> visitor) {
+    /** Visits all settlements of a commit. They stay held until {@link #clear} or {@link #rollback}. */
+    void forEachRange(SettlementRangeVisitor<S> visitor) {
         int from = 0;
-        for (int at = 1; at <= settlements.size(); at++) {
-            if (at == settlements.size() || !isNext(settlements.get(at - 1), settlements.get(at))) {
+        for (int i = 1; i <= settlements.size(); i++) {
+            if (i == settlements.size() || !isContiguous(settlements.get(i - 1), settlements.get(i))) {
                 PendingSettlement<S> first = settlements.get(from);
-                visitor.run(first.source, first.number, settlements.get(at - 1).number, first.settlement);
-                from = at;
+                visitor.visit(first.source, first.number, settlements.get(i - 1).number, first.settlement);
+                from = i;
             }
         }
     }
 
-    private static <S> boolean isNext(PendingSettlement<S> last, PendingSettlement<S> next) {
-        return last.source == next.source && last.number + 1 == next.number && last.settlement == next.settlement;
+    private static <S> boolean isContiguous(PendingSettlement<S> previous, PendingSettlement<S> next) {
+        return previous.source == next.source
+                && previous.number + 1 == next.number
+                && previous.settlement == next.settlement;
     }
 
     /** The commit is complete: the next transaction begins empty. */
-    void done() {
+    void clear() {
         publishes.clear();
         settlements.clear();
     }
 
     /** Forgets everything, and returns the deliveries to be settled again. */
-    void rollback(DeliveryRestorer<S> restore) {
-        for (PendingSettlement<S> each : settlements) {
-            restore.restore(each.tag, each.source, each.number);
+    void rollback(DeliveryRestorer<S> restorer) {
+        for (PendingSettlement<S> settlement : settlements) {
+            restorer.restore(settlement.tag, settlement.source, settlement.number);
         }
-        done();
+        clear();
     }
 
     /** Visits settlements in the order they came. */
     @FunctionalInterface
     interface SettlementRangeVisitor<S> {
         /** The client has settled deliveries from..to of the source, inclusive, in the same way. */
-        void run(S source, long from, long to, Settlement settlement);
+        void visit(S source, long from, long to, Settlement settlement);
     }
 
     /** Receives the deliveries that are unsettled again. */

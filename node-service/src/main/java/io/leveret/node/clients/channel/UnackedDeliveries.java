@@ -19,59 +19,59 @@ import org.jspecify.annotations.Nullable;
  * <p>Bound: the prefetch of the channel, or one million when it has none.
  */
 final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
-    private static final int CAPACITY_MIN = 64;
+    private static final int MIN_CAPACITY = 64;
 
     /** The subscription that a delivery came from. Has the range that one {@link #settle} is building for it. */
     abstract static class Source {
-        private long runFrom;
-        private long runTo;
+        private long rangeFrom;
+        private long rangeTo;
     }
 
-    private @Nullable Object[] sources = new Object[CAPACITY_MIN];
-    private long[] numbers = new long[CAPACITY_MIN];
-    private final TreeMap<Long, Straggler<S>> old = new TreeMap<>();
-    private final List<S> touched = new ArrayList<>();
+    private @Nullable Object[] sources = new Object[MIN_CAPACITY];
+    private long[] numbers = new long[MIN_CAPACITY];
+    private final TreeMap<Long, Straggler<S>> stragglers = new TreeMap<>();
+    private final List<S> sourcesWithOpenRange = new ArrayList<>();
     /** The lowest tag that may be in the ring. */
-    private long first = 1;
+    private long firstTag = 1;
 
-    private long next = 1;
-    private int inRing;
+    private long nextTag = 1;
+    private int ringCount;
 
     /** The tag for a delivery that needs no settling. */
-    long skip() {
-        if (inRing == 0) {
-            first = next + 1;
-        } else if (next - first == sources.length) {
-            makeRoom();
+    long skipTag() {
+        if (ringCount == 0) {
+            firstTag = nextTag + 1;
+        } else if (nextTag - firstTag == sources.length) {
+            growOrCompact();
         }
-        return next++;
+        return nextTag++;
     }
 
     /** Adds a delivery that the client has to settle. @return its tag */
     long add(S source, long number) {
-        if (inRing == 0) {
-            first = next;
-        } else if (next - first == sources.length) {
-            makeRoom();
+        if (ringCount == 0) {
+            firstTag = nextTag;
+        } else if (nextTag - firstTag == sources.length) {
+            growOrCompact();
         }
-        int slot = slot(next);
+        int slot = slot(nextTag);
         sources[slot] = source;
         numbers[slot] = number;
-        inRing++;
-        return next++;
+        ringCount++;
+        return nextTag++;
     }
 
     /** The tag that the next delivery gets. */
     long nextTag() {
-        return next;
+        return nextTag;
     }
 
     /** The lowest unsettled tag of each source that has one. */
     Map<S, Long> oldestBySource() {
         Map<S, Long> oldest = new LinkedHashMap<>();
-        old.forEach((tag, each) -> oldest.putIfAbsent(each.source, tag));
-        for (long tag = first; tag < next && inRing > 0; tag++) {
-            S source = at(tag);
+        stragglers.forEach((tag, straggler) -> oldest.putIfAbsent(straggler.source, tag));
+        for (long tag = firstTag; tag < nextTag && ringCount > 0; tag++) {
+            S source = sourceAt(tag);
             if (source != null && !oldest.containsKey(source)) {
                 oldest.put(source, tag);
             }
@@ -80,7 +80,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     }
 
     int size() {
-        return inRing + old.size();
+        return ringCount + stragglers.size();
     }
 
     /**
@@ -96,7 +96,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
         } else if (isMultiple) {
             return settleUpTo(tag, sink);
         }
-        Straggler<S> straggler = old.remove(tag);
+        Straggler<S> straggler = stragglers.remove(tag);
         if (straggler != null) {
             sink.settle(straggler.source, straggler.number, straggler.number);
         } else {
@@ -112,41 +112,41 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
      *
      * @return how many were removed; -1 when the tag is unknown
      */
-    int take(long tag, boolean isMultiple, RemovalListener<S> taker) {
+    int take(long tag, boolean isMultiple, RemovalListener<S> listener) {
         if (!(tag == 0 && isMultiple) && !contains(tag)) {
             return -1;
         }
-        int before = size();
+        int sizeBefore = size();
         long from = isMultiple ? 1 : tag;
-        long to = tag == 0 ? next - 1 : tag;
-        Map.Entry<Long, Straggler<S>> straggler = old.ceilingEntry(from);
+        long to = tag == 0 ? nextTag - 1 : tag;
+        Map.Entry<Long, Straggler<S>> straggler = stragglers.ceilingEntry(from);
         while (straggler != null && straggler.getKey() <= to) {
-            old.remove(straggler.getKey());
-            taker.take(straggler.getKey(), straggler.getValue().source, straggler.getValue().number);
-            straggler = old.ceilingEntry(from);
+            stragglers.remove(straggler.getKey());
+            listener.onRemoved(straggler.getKey(), straggler.getValue().source, straggler.getValue().number);
+            straggler = stragglers.ceilingEntry(from);
         }
-        for (long at = Math.max(first, from); at <= to && inRing > 0; at++) {
-            if (sources[slot(at)] != null) {
-                long number = numbers[slot(at)];
-                taker.take(at, take(at), number);
+        for (long currentTag = Math.max(firstTag, from); currentTag <= to && ringCount > 0; currentTag++) {
+            if (sources[slot(currentTag)] != null) {
+                long number = numbers[slot(currentTag)];
+                listener.onRemoved(currentTag, take(currentTag), number);
             }
         }
-        return before - size();
+        return sizeBefore - size();
     }
 
     @SuppressWarnings("unchecked") // only add() and restore() fill the array
-    private @Nullable S at(long tag) {
+    private @Nullable S sourceAt(long tag) {
         return (S) sources[slot(tag)];
     }
 
     /** Adds a delivery again that {@link #take} has removed, under the same tag. */
     void restore(long tag, S source, long number) {
-        if (tag < first) {
-            old.put(tag, new Straggler<>(source, number));
+        if (tag < firstTag) {
+            stragglers.put(tag, new Straggler<>(source, number));
         } else {
             sources[slot(tag)] = source;
             numbers[slot(tag)] = number;
-            inRing++;
+            ringCount++;
         }
     }
 
@@ -155,70 +155,72 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     }
 
     private int settleUpTo(long tag, RangeSink<S> sink) {
-        int before = size();
-        while (!old.isEmpty() && old.firstKey() <= tag) {
-            Straggler<S> straggler = old.pollFirstEntry().getValue();
-            join(straggler.source, straggler.number, sink);
+        int sizeBefore = size();
+        while (!stragglers.isEmpty() && stragglers.firstKey() <= tag) {
+            Straggler<S> straggler = stragglers.pollFirstEntry().getValue();
+            extendRange(straggler.source, straggler.number, sink);
         }
-        long end = Math.min(next - 1, tag);
-        for (; first <= end && inRing > 0; first++) {
-            if (sources[slot(first)] != null) {
-                long number = numbers[slot(first)];
-                join(take(first), number, sink);
+        long end = Math.min(nextTag - 1, tag);
+        for (; firstTag <= end && ringCount > 0; firstTag++) {
+            if (sources[slot(firstTag)] != null) {
+                long number = numbers[slot(firstTag)];
+                extendRange(take(firstTag), number, sink);
             }
         }
-        for (S source : touched) {
-            endRun(source, sink);
+        for (S source : sourcesWithOpenRange) {
+            flushRange(source, sink);
         }
-        touched.clear();
-        return before - size();
+        sourcesWithOpenRange.clear();
+        return sizeBefore - size();
     }
 
-    private void join(S source, long number, RangeSink<S> sink) {
-        Source run = source;
-        if (run.runTo == 0) {
-            touched.add(source);
-        } else if (run.runTo + 1 == number) {
-            run.runTo = number;
+    private void extendRange(S source, long number, RangeSink<S> sink) {
+        Source range = source;
+        if (range.rangeTo == 0) {
+            sourcesWithOpenRange.add(source);
+        } else if (range.rangeTo + 1 == number) {
+            range.rangeTo = number;
             return;
         } else {
-            sink.settle(source, run.runFrom, run.runTo);
+            sink.settle(source, range.rangeFrom, range.rangeTo);
         }
-        run.runFrom = number;
-        run.runTo = number;
+        range.rangeFrom = number;
+        range.rangeTo = number;
     }
 
-    private void endRun(S source, RangeSink<S> sink) {
-        Source run = source;
-        long from = run.runFrom;
-        long to = run.runTo;
-        run.runFrom = 0;
-        run.runTo = 0;
+    private void flushRange(S source, RangeSink<S> sink) {
+        Source range = source;
+        long from = range.rangeFrom;
+        long to = range.rangeTo;
+        range.rangeFrom = 0;
+        range.rangeTo = 0;
         sink.settle(source, from, to);
     }
 
     boolean contains(long tag) {
-        return (tag >= first && tag < next) ? inRing > 0 && sources[slot(tag)] != null : old.containsKey(tag);
+        return (tag >= firstTag && tag < nextTag)
+                ? ringCount > 0 && sources[slot(tag)] != null
+                : stragglers.containsKey(tag);
     }
 
     private S take(long tag) {
         int slot = slot(tag);
-        S source = at(tag);
+        S source = sourceAt(tag);
         if (source == null) {
             throw new IllegalStateException("delivery tag " + tag + " is settled");
         }
         sources[slot] = null;
-        inRing--;
+        ringCount--;
         return source;
     }
 
-    private void makeRoom() {
-        if (inRing <= sources.length / 2) {
-            for (; next - first > sources.length / 2; first++) {
-                if (sources[slot(first)] != null) {
-                    long number = numbers[slot(first)];
-                    long tag = first;
-                    old.put(tag, new Straggler<>(take(tag), number));
+    private void growOrCompact() {
+        if (ringCount <= sources.length / 2) {
+            for (; nextTag - firstTag > sources.length / 2; firstTag++) {
+                if (sources[slot(firstTag)] != null) {
+                    long number = numbers[slot(firstTag)];
+                    long tag = firstTag;
+                    stragglers.put(tag, new Straggler<>(take(tag), number));
                 }
             }
             return;
@@ -229,7 +231,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
         sources = Arrays.copyOf(oldSources, oldSources.length * 2);
         Arrays.fill(sources, null);
         numbers = new long[sources.length];
-        for (long tag = first; tag < next; tag++) {
+        for (long tag = firstTag; tag < nextTag; tag++) {
             sources[slot(tag)] = oldSources[(int) tag & oldMask];
             numbers[slot(tag)] = oldNumbers[(int) tag & oldMask];
         }
@@ -244,7 +246,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     /** Receives the deliveries that {@link #take} removes. */
     @FunctionalInterface
     interface RemovalListener<S> {
-        void take(long tag, S source, long number);
+        void onRemoved(long tag, S source, long number);
     }
 
     /** Receives ranges of settled deliveries. */

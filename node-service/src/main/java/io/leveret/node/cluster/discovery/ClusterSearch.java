@@ -25,90 +25,93 @@ import java.util.TreeSet;
  * <p>Listed nodes are candidates from the start, unless a majority of them is enough. Then only those that answer are: two
  * majorities have a node in common.
  *
- * <p>Pure. One thread, but any may call {@link #greeting}.
+ * <p>Pure. One thread, but any may call {@link #localResponse}.
  */
 public final class ClusterSearch {
     private final NodeName self;
-    private final int foundersMin;
-    private final String idIfFounder;
+    private final int minFounders;
+    private final String newClusterId;
     private final TreeMap<NodeName, MemberAddress> candidates = new TreeMap<>();
-    private volatile DiscoveryResponse greeting;
-    private String obstacle = "";
+    private volatile DiscoveryResponse localResponse;
+    private String waitReason = "";
 
     /**
-     * @param listed the nodes that the settings name, with this one
-     * @param foundersMin the number of nodes that a new cluster needs
-     * @param idIfFounder the id of the cluster, should this node found it
+     * @param configuredNodes the nodes that the settings name, with this one
+     * @param minFounders the number of nodes that a new cluster needs
+     * @param newClusterId the id of the cluster, should this node found it
      */
-    public ClusterSearch(NodeName self, List<MemberAddress> listed, int foundersMin, String idIfFounder) {
+    public ClusterSearch(NodeName self, List<MemberAddress> configuredNodes, int minFounders, String newClusterId) {
         this.self = self;
-        this.foundersMin = foundersMin;
-        this.idIfFounder = idIfFounder;
-        boolean isMajorityEnough = foundersMin < listed.size() && isMajorityOf(listed.size());
-        listed.stream()
-                .filter(each -> !isMajorityEnough || each.name().equals(self))
-                .forEach(each -> candidates.put(each.name(), each));
-        greeting = new DiscoveryResponse(self, null, List.copyOf(candidates.values()));
+        this.minFounders = minFounders;
+        this.newClusterId = newClusterId;
+        boolean isMajorityEnough =
+                minFounders < configuredNodes.size() && isMinFoundersMajorityOf(configuredNodes.size());
+        configuredNodes.stream()
+                .filter(address -> !isMajorityEnough || address.name().equals(self))
+                .forEach(address -> candidates.put(address.name(), address));
+        localResponse = new DiscoveryResponse(self, null, List.copyOf(candidates.values()));
     }
 
     /** What this node answers to others. It must ask these candidates in its next round. */
-    public DiscoveryResponse greeting() {
-        return greeting;
+    public DiscoveryResponse localResponse() {
+        return localResponse;
     }
 
     /** Why the last round has found no cluster. */
-    public String obstacle() {
-        return obstacle;
+    public String waitReason() {
+        return waitReason;
     }
 
     /** Whether a cluster may be founded without the addresses that are silent, because they are too few for another. */
-    public boolean canDoWithout(int silent, List<DiscoveryResponse> answers) {
-        Set<NodeName> present = new TreeSet<>(Set.of(self));
-        answers.forEach(each -> present.add(each.node()));
-        return present.size() >= foundersMin && isMajorityOf(present.size() + silent);
+    public boolean canFormWithout(int unresponsiveCount, List<DiscoveryResponse> responses) {
+        Set<NodeName> responders = new TreeSet<>(Set.of(self));
+        responses.forEach(response -> responders.add(response.node()));
+        return responders.size() >= minFounders && isMinFoundersMajorityOf(responders.size() + unresponsiveCount);
     }
 
-    private boolean isMajorityOf(int nodes) {
-        return foundersMin >= Majority.of(nodes);
+    private boolean isMinFoundersMajorityOf(int nodeCount) {
+        return minFounders >= Majority.of(nodeCount);
     }
 
     /** Takes the answers of one round. Returns the cluster, after which there must be no further round. */
-    public Optional<Roster> round(List<DiscoveryResponse> answers) {
-        List<DiscoveryResponse> members =
-                answers.stream().filter(each -> each.clusterId() != null).toList();
+    public Optional<Roster> processRound(List<DiscoveryResponse> responses) {
+        List<DiscoveryResponse> members = responses.stream()
+                .filter(response -> response.clusterId() != null)
+                .toList();
         if (members.stream().map(DiscoveryResponse::clusterId).distinct().count() > 1) {
-            return waiting(disagreement(members));
+            return keepWaiting(describeConflict(members));
         }
         if (!members.isEmpty()) {
             return members.get(0).cluster();
         }
-        answers.forEach(answer -> answer.members().forEach(each -> candidates.putIfAbsent(each.name(), each)));
-        greeting = new DiscoveryResponse(self, null, List.copyOf(candidates.values()));
+        responses.forEach(
+                response -> response.members().forEach(address -> candidates.putIfAbsent(address.name(), address)));
+        localResponse = new DiscoveryResponse(self, null, List.copyOf(candidates.values()));
         Set<NodeName> missing = new TreeSet<>(candidates.keySet());
         missing.remove(self);
         // The candidates of an answer are among the own ones, so the same number means the same nodes.
-        answers.stream()
-                .filter(each -> each.members().size() == candidates.size())
-                .forEach(each -> missing.remove(each.node()));
-        if (candidates.size() < foundersMin) {
-            return waiting("forming a new cluster needs " + foundersMin + " nodes, but only " + candidates.keySet()
+        responses.stream()
+                .filter(response -> response.members().size() == candidates.size())
+                .forEach(response -> missing.remove(response.node()));
+        if (candidates.size() < minFounders) {
+            return keepWaiting("forming a new cluster needs " + minFounders + " nodes, but only " + candidates.keySet()
                     + " were found");
         }
         if (!missing.isEmpty()) {
-            return waiting("forming a new cluster also needs " + missing);
+            return keepWaiting("forming a new cluster also needs " + missing);
         }
         return candidates.firstKey().equals(self)
-                ? Optional.of(new Roster(idIfFounder, greeting.members()))
-                : waiting(candidates.firstKey() + " is about to form the cluster");
+                ? Optional.of(new Roster(newClusterId, localResponse.members()))
+                : keepWaiting(candidates.firstKey() + " is about to form the cluster");
     }
 
-    public static String disagreement(List<DiscoveryResponse> members) {
+    public static String describeConflict(List<DiscoveryResponse> members) {
         return "the nodes " + members.stream().map(DiscoveryResponse::node).toList()
                 + " belong to different clusters. Reset those that are in the wrong one";
     }
 
-    private Optional<Roster> waiting(String why) {
-        obstacle = why;
+    private Optional<Roster> keepWaiting(String reason) {
+        waitReason = reason;
         return Optional.empty();
     }
 }

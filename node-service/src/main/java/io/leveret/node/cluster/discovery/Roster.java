@@ -19,12 +19,12 @@ public record Roster(String clusterId, List<MemberAddress> members) {
 
     public Roster {
         Map<NodeName, MemberAddress> byName = new TreeMap<>();
-        members.forEach(each -> byName.put(each.name(), each));
+        members.forEach(address -> byName.put(address.name(), address));
         members = List.copyOf(byName.values());
     }
 
     /** Whether the node is a member. */
-    public boolean has(NodeName node) {
+    public boolean contains(NodeName node) {
         return names().contains(node);
     }
 
@@ -38,8 +38,8 @@ public record Roster(String clusterId, List<MemberAddress> members) {
      */
     public boolean mustYieldTo(Roster other, NodeName caller) {
         return !clusterId.equals(other.clusterId)
-                && other.has(caller)
-                && !has(caller)
+                && other.contains(caller)
+                && !contains(caller)
                 && other.names().containsAll(names());
     }
 
@@ -47,7 +47,7 @@ public record Roster(String clusterId, List<MemberAddress> members) {
     public Roster without(NodeName node) {
         return new Roster(
                 clusterId,
-                members.stream().filter(each -> !each.name().equals(node)).toList());
+                members.stream().filter(address -> !address.name().equals(node)).toList());
     }
 
     /** The roster with a further member, or with the present address of one. */

@@ -15,13 +15,13 @@ import java.util.TreeSet;
  * of a later release for damage, and repair them. The format is a name a line, and never changes.
  */
 public final class FeatureFile {
-    private final Path data;
+    private final Path dataDirectory;
     private final AtomicFile file;
 
-    /** @param data the data folder of a node */
-    public FeatureFile(Path data) {
-        this.data = data;
-        this.file = new AtomicFile(MetadataDirectory.in(data).resolve("features"));
+    /** @param dataDirectory the data folder of a node */
+    public FeatureFile(Path dataDirectory) {
+        this.dataDirectory = dataDirectory;
+        this.file = new AtomicFile(MetadataDirectory.resolve(dataDirectory).resolve("features"));
     }
 
     /** The flags; none for a new folder. */
@@ -32,18 +32,18 @@ public final class FeatureFile {
     }
 
     /** @throws IOException when this release must not touch the folder */
-    public void check() throws IOException {
-        List<String> unknown = Feature.unknown(read());
+    public void checkSupported() throws IOException {
+        List<String> unknown = Feature.unknownFlags(read());
         if (!unknown.isEmpty()) {
-            throw new IOException(Feature.refusal("the data in " + data, unknown));
+            throw new IOException(Feature.unsupportedMessage("the data in " + dataDirectory, unknown));
         }
     }
 
     /** Adds flags. None is removed, because a node that replays its log sees earlier images. */
     void add(List<String> flags) throws IOException {
-        Set<String> all = new TreeSet<>(read());
-        if (all.addAll(flags)) {
-            file.write((String.join("\n", all) + "\n").getBytes(StandardCharsets.UTF_8));
+        Set<String> merged = new TreeSet<>(read());
+        if (merged.addAll(flags)) {
+            file.write((String.join("\n", merged) + "\n").getBytes(StandardCharsets.UTF_8));
         }
     }
 }

@@ -33,58 +33,59 @@ public final class FeatureFlagManager implements AutoCloseable {
     private final @Nullable String zone;
     private final CompletableFuture<Boolean> announced = new CompletableFuture<>();
     private final Worker worker;
-    private CompletableFuture<?> proposed = CompletableFuture.completedFuture(true);
-    private List<String> stored = List.of();
+    private CompletableFuture<?> pendingProposals = CompletableFuture.completedFuture(true);
+    private List<String> persistedFlags = List.of();
 
     /** @param store has not started yet */
     public FeatureFlagManager(
-            MetadataStore store, FeatureFile file, String version, @Nullable String zone, FaultHandler faults) {
+            MetadataStore store, FeatureFile file, String version, @Nullable String zone, FaultHandler faultHandler) {
         this.store = store;
         this.file = file;
         this.version = version;
         this.zone = zone;
-        worker = Worker.start("features", this::step, faults);
-        MetadataListener changes = (delta, image) -> {
+        worker = Worker.start("features", this::step, faultHandler);
+        MetadataListener listener = (delta, image) -> {
             if (delta.isReload()
                     || !delta.nodes().isEmpty()
                     || delta.definitions().hasParameters()) {
-                List<String> unknown = Feature.unknown(new FeatureFlags(image).enabled());
+                List<String> unknown = Feature.unknownFlags(new FeatureFlags(image).enabledFlags());
                 if (!unknown.isEmpty()) {
-                    String reason = Feature.refusal("the cluster", unknown);
-                    faults.fatal(reason, new IllegalStateException(reason));
+                    String reason = Feature.unsupportedMessage("the cluster", unknown);
+                    faultHandler.onFatalError(reason, new IllegalStateException(reason));
                 }
-                worker.ring();
+                worker.wakeUp();
             }
         };
-        store.addListener(changes);
+        store.addListener(listener);
     }
 
     /** Completes when the cluster knows the features and the zone of this process, which is soon after its NodeUp. */
-    public CompletionStage<?> announced() {
+    public CompletionStage<?> whenAnnounced() {
         return announced;
     }
 
     private long step() {
         FeatureFlags flags = new FeatureFlags(store.cluster());
-        ClusterNode own = flags.image().node(store.localNode());
-        if (own != null && own.boot() == store.boot() && flags.isAnnounced(own.name(), zone)) {
+        ClusterNode localNode = flags.image().node(store.localNode());
+        if (localNode != null && localNode.boot() == store.boot() && flags.isAnnounced(localNode.name(), zone)) {
             announced.complete(true);
         }
-        List<DefinitionChange> due = flags.due(store.localNode(), store.boot(), version, zone);
-        if (!due.isEmpty() && proposed.isDone()) {
-            proposed = CompletableFuture.allOf(due.stream()
-                    .map(each -> store.propose(new ClusterCommand.Define(each)).toCompletableFuture())
+        List<DefinitionChange> pendingChanges = flags.changesToPropose(store.localNode(), store.boot(), version, zone);
+        if (!pendingChanges.isEmpty() && pendingProposals.isDone()) {
+            pendingProposals = CompletableFuture.allOf(pendingChanges.stream()
+                    .map(change ->
+                            store.propose(new ClusterCommand.Define(change)).toCompletableFuture())
                     .toArray(CompletableFuture[]::new));
-            proposed.thenRun(() -> worker.ring());
+            pendingProposals.thenRun(() -> worker.wakeUp());
         }
-        return keep(flags.enabled()) && due.isEmpty() ? Worker.UNTIL_RUNG : RETRY_NANOS;
+        return persist(flags.enabledFlags()) && pendingChanges.isEmpty() ? Worker.UNTIL_WOKEN : RETRY_NANOS;
     }
 
-    private boolean keep(List<String> enabled) {
+    private boolean persist(List<String> enabled) {
         try {
-            if (!enabled.equals(stored)) {
+            if (!enabled.equals(persistedFlags)) {
                 file.add(enabled);
-                stored = enabled;
+                persistedFlags = enabled;
                 LOG.info("enabled feature flags: {}", enabled);
             }
             return true;
@@ -98,6 +99,6 @@ public final class FeatureFlagManager implements AutoCloseable {
     @Override
     public void close() {
         worker.close();
-        keep(new FeatureFlags(store.cluster()).enabled());
+        persist(new FeatureFlags(store.cluster()).enabledFlags());
     }
 }

@@ -41,7 +41,7 @@ interface LeaseContext {
     LogPosition definitionsVersion();
 
     /** Completes when this node has applied the entry, and fails if it cannot reach a majority. */
-    CompletionStage<?> reach(LogPosition point);
+    CompletionStage<?> whenApplied(LogPosition position);
 
     /** Sends a request over the link. The stage never fails, and completes on the protocol's executor. */
     CompletionStage<PeerResponse> send(NodeName peer, PeerServiceId service, ByteBuffer request, long timeoutNanos);

@@ -38,14 +38,14 @@ final class LeaseGrantor {
     /** The response to a renewal. The holder must apply {@code version} before it uses the lease. */
     record Grant(int votersHash, LogPosition version) {
         static Grant decode(ByteBuffer in) {
-            return new Grant(in.getInt(), LogPosition.read(in));
+            return new Grant(in.getInt(), LogPosition.decode(in));
         }
 
         ByteBuffer encode() {
-            ByteBuffer point = version.bytes();
-            return ByteBuffer.allocate(Integer.BYTES + point.remaining())
+            ByteBuffer position = version.encode();
+            return ByteBuffer.allocate(Integer.BYTES + position.remaining())
                     .putInt(votersHash)
-                    .put(point)
+                    .put(position)
                     .flip();
         }
     }
@@ -62,20 +62,20 @@ final class LeaseGrantor {
             bytes.get(copy);
             RecordReader in = new RecordReader(copy);
             int votersHash = in.getFixedInt();
-            long inherited = in.getVar();
+            long inherited = in.getVarint();
             Map<NodeName, Long> remaining = new HashMap<>();
-            in.getList(from -> Map.entry(new NodeName(from.getText()), from.getVar()))
-                    .forEach(each -> remaining.put(each.getKey(), each.getValue()));
+            in.getList(reader -> Map.entry(new NodeName(reader.getText()), reader.getVarint()))
+                    .forEach(entry -> remaining.put(entry.getKey(), entry.getValue()));
             return new Ack(votersHash, inherited, remaining);
         }
 
         ByteBuffer encode() {
             RecordWriter out = new RecordWriter();
             out.putFixedInt(votersHash);
-            out.putVar(inheritedNanos);
-            out.putList(remainingNanos.entrySet(), (to, each) -> {
-                to.putText(each.getKey().value());
-                to.putVar(each.getValue());
+            out.putVarint(inheritedNanos);
+            out.putList(remainingNanos.entrySet(), (writer, entry) -> {
+                writer.putText(entry.getKey().value());
+                writer.putVarint(entry.getValue());
             });
             return ByteBuffer.wrap(out.toByteArray());
         }
@@ -88,7 +88,7 @@ final class LeaseGrantor {
     }
 
     /** Identifies a Raft configuration. Quorums intersect only if all their members count the same voters. */
-    static int hash(Set<NodeName> voters) {
+    static int hashVoters(Set<NodeName> voters) {
         return voters.stream().map(NodeName::value).sorted().toList().hashCode();
     }
 
@@ -102,15 +102,15 @@ final class LeaseGrantor {
         }
         expiries.put(holder, clock.nanoTime() + GRANT_NANOS);
         return CompletableFuture.completedFuture(
-                new Grant(hash(context.voters()), context.definitionsVersion()).encode());
+                new Grant(hashVoters(context.voters()), context.definitionsVersion()).encode());
     }
 
     CompletionStage<ByteBuffer> onBarrierRequest(ByteBuffer request) {
-        return context.reach(LogPosition.read(request)).thenApply(applied -> {
+        return context.whenApplied(LogPosition.decode(request)).thenApply(applied -> {
             long now = clock.nanoTime();
             Map<NodeName, Long> remaining = new HashMap<>();
             expiries.forEach((holder, expiry) -> remaining.put(holder, Math.max(0, expiry - now)));
-            return new Ack(hash(context.voters()), Math.max(0, inheritedExpiry - now), remaining).encode();
+            return new Ack(hashVoters(context.voters()), Math.max(0, inheritedExpiry - now), remaining).encode();
         });
     }
 }

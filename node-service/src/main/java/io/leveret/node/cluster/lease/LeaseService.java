@@ -121,7 +121,7 @@ public final class LeaseService implements MetadataPropagation {
     @Override
     public CompletionStage<?> whenPropagated() {
         return barrier.whenPropagated()
-                .thenCompose(propagated -> durability.get().thenApply(kept -> null));
+                .thenCompose(propagated -> durability.get().thenApply(ignored -> null));
     }
 
     @Override
@@ -152,7 +152,7 @@ public final class LeaseService implements MetadataPropagation {
         }
 
         private PeerState state(ClusterNode node) {
-            if (liveness.hasEnded(node.name(), node.boot())) {
+            if (liveness.hasExited(node.name(), node.boot())) {
                 return PeerState.EXITED;
             }
             return node.isLive() ? PeerState.LIVE : PeerState.DOWN;
@@ -179,15 +179,15 @@ public final class LeaseService implements MetadataPropagation {
         }
 
         @Override
-        public CompletionStage<?> reach(LogPosition point) {
-            return store.reach(point);
+        public CompletionStage<?> whenApplied(LogPosition position) {
+            return store.whenApplied(position);
         }
 
         @Override
         public CompletionStage<PeerResponse> send(
                 NodeName peer, PeerServiceId service, ByteBuffer request, long timeoutNanos) {
             PeerRequests requests = service == PeerServiceId.ROUTING_LEASE ? leaseRequests : barrierRequests;
-            return requests.ask(peer, request, timeoutNanos);
+            return requests.request(peer, request, timeoutNanos);
         }
     }
 }

@@ -36,10 +36,10 @@ final class MetadataBarrier {
     private final long timeoutNanos;
 
     /** The last definitions version that has passed the barrier. */
-    private volatile @Nullable LogPosition propagated;
+    private volatile @Nullable LogPosition propagatedVersion;
 
-    private @Nullable Round running;
-    private List<CompletableFuture<@Nullable Void>> queued = new ArrayList<>();
+    private @Nullable Round currentRound;
+    private List<CompletableFuture<@Nullable Void>> queuedCallers = new ArrayList<>();
 
     MetadataBarrier(
             LeaseContext context, LeaseGrantor grantor, SerialExecutor executor, NodeClock clock, long timeoutNanos) {
@@ -53,16 +53,16 @@ final class MetadataBarrier {
     /** Fails with {@link DefinitionsUnavailableException} if a node may still route with older definitions after the timeout. */
     CompletionStage<@Nullable Void> whenPropagated() {
         LogPosition version = context.definitionsVersion();
-        if (version.equals(propagated)) {
+        if (version.equals(propagatedVersion)) {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<@Nullable Void> caller = new CompletableFuture<>();
         executor.run(() -> {
-            Round round = running;
+            Round round = currentRound;
             if (round != null && round.version.equals(version)) {
                 round.callers.add(caller);
             } else {
-                queued.add(caller);
+                queuedCallers.add(caller);
                 startRound();
             }
         });
@@ -73,22 +73,22 @@ final class MetadataBarrier {
     void announce(LogPosition entry) {
         context.brokers().forEach((node, state) -> {
             if (state == PeerState.LIVE) {
-                context.send(node, PeerServiceId.METADATA_APPLIED, entry.bytes(), timeoutNanos);
+                context.send(node, PeerServiceId.METADATA_APPLIED, entry.encode(), timeoutNanos);
             }
         });
     }
 
     private void startRound() {
-        if (running != null || queued.isEmpty()) {
+        if (currentRound != null || queuedCallers.isEmpty()) {
             return;
         }
-        Round round = new Round(context.definitionsVersion(), queued);
-        running = round;
-        queued = new ArrayList<>();
-        round.start(timeoutNanos).thenAccept(isPassed -> {
-            running = null;
-            if (isPassed) {
-                propagated = round.version;
+        Round round = new Round(context.definitionsVersion(), queuedCallers);
+        currentRound = round;
+        queuedCallers = new ArrayList<>();
+        round.start(timeoutNanos).thenAccept(hasPassed -> {
+            currentRound = null;
+            if (hasPassed) {
+                propagatedVersion = round.version;
                 round.callers.forEach(caller -> caller.complete(null));
             } else {
                 DefinitionsUnavailableException failure =
@@ -114,7 +114,7 @@ final class MetadataBarrier {
         }
 
         @Override
-        Collection<NodeName> missing() {
+        Collection<NodeName> pendingNodes() {
             Set<NodeName> voters = context.voters();
             Set<NodeName> missing = new TreeSet<>(voters);
             missing.addAll(context.brokers().keySet());
@@ -125,13 +125,13 @@ final class MetadataBarrier {
         @Override
         CompletionStage<PeerResponse> send(NodeName node) {
             if (!node.equals(context.localNode())) {
-                return context.send(node, PeerServiceId.METADATA_APPLIED, version.bytes(), timeoutNanos);
+                return context.send(node, PeerServiceId.METADATA_APPLIED, version.encode(), timeoutNanos);
             }
-            CompletableFuture<PeerResponse> local = new CompletableFuture<>();
-            grantor.onBarrierRequest(version.bytes())
-                    .whenComplete((ack, failure) -> executor.run(() -> local.complete(
+            CompletableFuture<PeerResponse> localResponse = new CompletableFuture<>();
+            grantor.onBarrierRequest(version.encode())
+                    .whenComplete((ack, failure) -> executor.run(() -> localResponse.complete(
                             failure == null ? new PeerResponse.Success(ack) : new PeerResponse.NotSent())));
-            return local;
+            return localResponse;
         }
 
         @Override
@@ -139,7 +139,7 @@ final class MetadataBarrier {
             // Releases before 1.2.0 grant no leases, and respond without a payload.
             Ack ack = response.hasRemaining()
                     ? Ack.decode(response)
-                    : new Ack(LeaseGrantor.hash(context.voters()), 0, Map.of());
+                    : new Ack(LeaseGrantor.hashVoters(context.voters()), 0, Map.of());
             acks.put(node, new TimedAck(ack, clock.nanoTime()));
         }
 
@@ -169,10 +169,10 @@ final class MetadataBarrier {
             }
             long now = clock.nanoTime();
             boolean usesLeases = context.wasLeaseEnabledAtStart();
-            for (TimedAck each : quorum.values()) {
-                Long remaining = each.ack().remainingNanos().get(node);
+            for (TimedAck ack : quorum.values()) {
+                Long remaining = ack.ack().remainingNanos().get(node);
                 usesLeases |= remaining != null;
-                if (now - each.receivedAt() < (remaining == null ? each.ack().inheritedNanos() : remaining)) {
+                if (now - ack.receivedAt() < (remaining == null ? ack.ack().inheritedNanos() : remaining)) {
                     return false;
                 }
             }
@@ -181,9 +181,9 @@ final class MetadataBarrier {
         }
 
         private Map<NodeName, TimedAck> usableAcks(Set<NodeName> voters) {
-            int votersHash = LeaseGrantor.hash(voters);
+            int votersHash = LeaseGrantor.hashVoters(voters);
             Map<NodeName, TimedAck> usable = new HashMap<>(acks);
-            usable.values().removeIf(each -> each.ack().votersHash() != votersHash);
+            usable.values().removeIf(ack -> ack.ack().votersHash() != votersHash);
             return usable;
         }
     }

@@ -22,14 +22,14 @@ abstract class PeerPoll {
     private final SerialExecutor executor;
     private final Set<NodeName> inFlight = new HashSet<>();
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
-    private Cancellable retry = () -> {};
+    private Cancellable retryTimer = () -> {};
 
     PeerPoll(SerialExecutor executor) {
         this.executor = executor;
     }
 
     /** The nodes from which a usable response is still missing. */
-    abstract Collection<NodeName> missing();
+    abstract Collection<NodeName> pendingNodes();
 
     /** Sends the request. The stage never fails, and completes on the executor. */
     abstract CompletionStage<PeerResponse> send(NodeName node);
@@ -44,28 +44,28 @@ abstract class PeerPoll {
         Cancellable timeout = executor.schedule(() -> result.complete(false), timeoutNanos);
         CompletionStage<Boolean> finished = result.thenApply(isSatisfied -> {
             timeout.cancel();
-            retry.cancel();
+            retryTimer.cancel();
             return isSatisfied;
         });
-        sendMissing();
+        sendToPendingNodes();
         return finished;
     }
 
-    private void sendMissing() {
+    private void sendToPendingNodes() {
         if (checkDone()) {
             return;
         }
-        retry = executor.schedule(this::sendMissing, RETRY_NANOS);
-        for (NodeName node : missing()) {
+        retryTimer = executor.schedule(this::sendToPendingNodes, RETRY_NANOS);
+        for (NodeName node : pendingNodes()) {
             if (!result.isDone() && inFlight.add(node)) {
-                send(node).thenAccept(answer -> onCompleted(node, answer));
+                send(node).thenAccept(outcome -> onCompleted(node, outcome));
             }
         }
     }
 
-    private void onCompleted(NodeName node, PeerResponse answer) {
+    private void onCompleted(NodeName node, PeerResponse outcome) {
         inFlight.remove(node);
-        if (!result.isDone() && answer instanceof PeerResponse.Success response) {
+        if (!result.isDone() && outcome instanceof PeerResponse.Success response) {
             onResponse(node, response.payload());
             checkDone();
         }

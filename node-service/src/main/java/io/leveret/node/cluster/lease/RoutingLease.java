@@ -42,7 +42,7 @@ final class RoutingLease {
     private final NodeClock clock;
     private final long maxWaitNanos;
 
-    private volatile long expiry;
+    private volatile long expiryNanos;
     /** Set while some member cannot grant leases. Barriers then wait for this node until it is recorded as down. */
     private volatile boolean isExempt;
 
@@ -57,7 +57,7 @@ final class RoutingLease {
         this.executor = executor;
         this.clock = clock;
         this.maxWaitNanos = maxWaitNanos;
-        this.expiry = clock.nanoTime();
+        this.expiryNanos = clock.nanoTime();
     }
 
     /** Begins to renew. The node must have caught up with a majority. */
@@ -67,7 +67,7 @@ final class RoutingLease {
 
     /** Read the definitions after this call, not before it. */
     public boolean isValid() {
-        return isExempt || expiry - clock.nanoTime() > 0;
+        return isExempt || expiryNanos - clock.nanoTime() > 0;
     }
 
     /** Completes when the lease is valid. Fails with {@link DefinitionsUnavailableException} if it stays expired. */
@@ -87,17 +87,17 @@ final class RoutingLease {
     public void release() {
         executor.execute(() -> {
             isReleased = true;
-            expiry = clock.nanoTime();
+            expiryNanos = clock.nanoTime();
             if (context.isLeaseEnabled()) {
                 isExempt = false;
                 context.voters().stream()
                         .filter(voter -> !voter.equals(context.localNode()))
-                        .forEach(voter -> request(voter, LeaseGrantor.RELEASE));
+                        .forEach(voter -> sendRequest(voter, LeaseGrantor.RELEASE));
             }
         });
     }
 
-    private CompletionStage<PeerResponse> request(NodeName voter, byte type) {
+    private CompletionStage<PeerResponse> sendRequest(NodeName voter, byte type) {
         return context.send(voter, PeerServiceId.ROUTING_LEASE, ByteBuffer.wrap(new byte[] {type}), LEASE_NANOS);
     }
 
@@ -108,7 +108,7 @@ final class RoutingLease {
         long requestedAt = clock.nanoTime();
         isExempt = !context.isLeaseEnabled();
         if (isExempt) {
-            onRenewalEnded(requestedAt);
+            onRenewalFinished(requestedAt);
             return;
         }
         Renewal renewal = new Renewal();
@@ -116,7 +116,7 @@ final class RoutingLease {
             if (isGranted) {
                 applyGrants(renewal.grants.values(), requestedAt);
             } else {
-                onRenewalEnded(requestedAt);
+                onRenewalFinished(requestedAt);
             }
         });
     }
@@ -124,20 +124,20 @@ final class RoutingLease {
     /** No further renewal starts meanwhile, so a node that cannot apply the log stops collecting grants that delay barriers. */
     private void applyGrants(Collection<Grant> grants, long requestedAt) {
         CompletableFuture.allOf(grants.stream()
-                        .map(grant -> context.reach(grant.version()).toCompletableFuture())
+                        .map(grant -> context.whenApplied(grant.version()).toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
                 .whenComplete((applied, failure) -> executor.run(() -> {
                     if (failure == null && !isReleased) {
-                        expiry = requestedAt + LEASE_NANOS;
+                        expiryNanos = requestedAt + LEASE_NANOS;
                     }
-                    onRenewalEnded(requestedAt);
+                    onRenewalFinished(requestedAt);
                 }));
     }
 
-    private void onRenewalEnded(long requestedAt) {
+    private void onRenewalFinished(long requestedAt) {
         notifyWaiters();
-        boolean isHolding = !waiters.isEmpty();
-        if (isHolding && !isLapseLogged && !isReleased) {
+        boolean isHoldingPublishes = !waiters.isEmpty();
+        if (isHoldingPublishes && !isLapseLogged && !isReleased) {
             isLapseLogged = true;
             LOG.warn("holding publishes: this node cannot verify with a majority that its definitions are current."
                     + " Check its links with cluster_status");
@@ -176,12 +176,12 @@ final class RoutingLease {
         }
 
         @Override
-        Collection<NodeName> missing() {
-            return isReleased ? List.of() : missing(context.voters());
+        Collection<NodeName> pendingNodes() {
+            return isReleased ? List.of() : pendingNodes(context.voters());
         }
 
-        private List<NodeName> missing(Set<NodeName> voters) {
-            int votersHash = LeaseGrantor.hash(voters);
+        private List<NodeName> pendingNodes(Set<NodeName> voters) {
+            int votersHash = LeaseGrantor.hashVoters(voters);
             grants.values().removeIf(grant -> grant.votersHash() != votersHash);
             return voters.stream()
                     .filter(voter -> !voter.equals(context.localNode()) && !grants.containsKey(voter))
@@ -190,7 +190,7 @@ final class RoutingLease {
 
         @Override
         CompletionStage<PeerResponse> send(NodeName voter) {
-            return request(voter, LeaseGrantor.RENEW);
+            return sendRequest(voter, LeaseGrantor.RENEW);
         }
 
         @Override
@@ -201,7 +201,7 @@ final class RoutingLease {
         @Override
         boolean isSatisfied() {
             Set<NodeName> voters = context.voters();
-            return !voters.isEmpty() && missing(voters).size() <= voters.size() / 2;
+            return !voters.isEmpty() && pendingNodes(voters).size() <= voters.size() / 2;
         }
     }
 }

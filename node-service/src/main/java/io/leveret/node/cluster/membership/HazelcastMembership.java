@@ -31,64 +31,65 @@ import org.slf4j.LoggerFactory;
  */
 public final class HazelcastMembership implements Membership, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(HazelcastMembership.class);
-    private static final long RESTART_SECONDS = 2;
-    private static final long CLOSE_SECONDS_MAX = 10;
+    private static final long RESTART_DELAY_SECONDS = 2;
+    private static final long CLOSE_TIMEOUT_SECONDS = 10;
     /**
      * A start cannot be aborted, and may take longer than its broker waits when it closes. The next broker of the process then
      * waits for the port.
      */
-    private static final Map<String, Semaphore> ADDRESSES = new ConcurrentHashMap<>();
+    private static final Map<String, Semaphore> ADDRESS_LOCKS = new ConcurrentHashMap<>();
 
     private final MembershipSettings settings;
-    private final MemberList list;
+    private final MemberList memberList;
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-    private volatile CompletableFuture<Boolean> waiting = new CompletableFuture<>();
+    private volatile CompletableFuture<Boolean> currentWait = new CompletableFuture<>();
     private volatile boolean isClosed;
     private boolean hasRun;
 
     public HazelcastMembership(MembershipSettings settings) {
         this.settings = settings;
-        this.list = new MemberList(settings.self().tickSeconds());
+        this.memberList = new MemberList(settings.self().tickSeconds());
     }
 
     /**
      * Binds the address and looks for other members, in the background.
      *
-     * @param faults notified when the address cannot be bound
+     * @param faultHandler notified when the address cannot be bound
      */
-    public void start(FaultHandler faults) {
+    public void start(FaultHandler faultHandler) {
         try (BlockingThread thread = new BlockingThread(
-                "membership", fault -> faults.fatal("Hazelcast membership failed to start", fault))) {
-            thread.execute(this::keepRunning);
+                "membership", error -> faultHandler.onFatalError("Hazelcast membership failed to start", error))) {
+            thread.execute(this::runUntilClosed);
         }
     }
 
-    private void keepRunning() {
-        Semaphore address =
-                ADDRESSES.computeIfAbsent(settings.self().node() + " " + settings.port(), any -> new Semaphore(1));
-        address.acquireUninterruptibly();
+    private void runUntilClosed() {
+        Semaphore addressLock =
+                ADDRESS_LOCKS.computeIfAbsent(settings.self().node() + " " + settings.port(), key -> new Semaphore(1));
+        addressLock.acquireUninterruptibly();
         try {
             while (!isClosed) {
-                String reason = runEngine();
+                String reason = runHazelcast();
                 hasRun = true;
-                CompletableFuture<Boolean> pause = nextWait();
+                CompletableFuture<Boolean> pause = newWait();
                 if (!isClosed) {
                     LOG.warn(
                             "restarting Hazelcast, because {}. The links between the nodes detect failures meanwhile",
                             reason);
                 }
-                pause.completeOnTimeout(true, RESTART_SECONDS, TimeUnit.SECONDS).join();
+                pause.completeOnTimeout(true, RESTART_DELAY_SECONDS, TimeUnit.SECONDS)
+                        .join();
             }
         } finally {
-            address.release();
+            addressLock.release();
             stopped.complete(true);
         }
     }
 
     /** A wait that {@link #close} ends. */
-    private CompletableFuture<Boolean> nextWait() {
+    private CompletableFuture<Boolean> newWait() {
         CompletableFuture<Boolean> next = new CompletableFuture<>();
-        waiting = next;
+        currentWait = next;
         if (isClosed) {
             next.complete(true);
         }
@@ -96,10 +97,10 @@ public final class HazelcastMembership implements Membership, Closeable {
     }
 
     /** Blocks while Hazelcast runs, and returns why it has ended. */
-    private String runEngine() {
-        HazelcastInstance engine;
+    private String runHazelcast() {
+        HazelcastInstance hazelcast;
         try {
-            engine = Hazelcast.newHazelcastInstance(HazelcastTuning.of(settings));
+            hazelcast = Hazelcast.newHazelcastInstance(HazelcastTuning.of(settings));
         } catch (IllegalStateException e) {
             return "it could not join the other members";
         } catch (HazelcastException e) {
@@ -109,28 +110,28 @@ public final class HazelcastMembership implements Membership, Closeable {
             return "it could not start: " + e.getMessage();
         }
         try {
-            follow(engine);
+            trackMembersUntilShutdown(hazelcast);
         } catch (IllegalStateException e) {
             LOG.debug("Hazelcast ended just after its start", e);
         } finally {
             // As after a kill, because there is nothing to hand over.
-            engine.getLifecycleService().terminate();
-            list.clear();
+            hazelcast.getLifecycleService().terminate();
+            memberList.clear();
         }
         return "it shut itself down";
     }
 
-    private void follow(HazelcastInstance engine) {
-        CompletableFuture<Boolean> end = nextWait();
-        engine.getLifecycleService().addLifecycleListener(event -> {
+    private void trackMembersUntilShutdown(HazelcastInstance hazelcast) {
+        CompletableFuture<Boolean> shutdown = newWait();
+        hazelcast.getLifecycleService().addLifecycleListener(event -> {
             if (event.getState() == LifecycleState.SHUTDOWN) {
-                end.complete(true);
+                shutdown.complete(true);
             }
         });
-        RefreshingListener events = new RefreshingListener(engine.getCluster());
-        engine.getCluster().addMembershipListener(events);
-        events.compare();
-        end.join();
+        RefreshingListener eventListener = new RefreshingListener(hazelcast.getCluster());
+        hazelcast.getCluster().addMembershipListener(eventListener);
+        eventListener.refresh();
+        shutdown.join();
     }
 
     /** The events of Hazelcast. The kind of change does not matter. */
@@ -143,47 +144,48 @@ public final class HazelcastMembership implements Membership, Closeable {
 
         @Override
         public void memberAdded(MembershipEvent event) {
-            compare();
+            refresh();
         }
 
         @Override
         public void memberRemoved(MembershipEvent event) {
-            compare();
+            refresh();
         }
 
-        void compare() {
-            list.compare(this::seen);
+        void refresh() {
+            memberList.refresh(this::currentMembers);
         }
 
-        private SortedMap<NodeName, Member> seen() {
-            TreeMap<NodeName, Member> seen = new TreeMap<>();
+        private SortedMap<NodeName, Member> currentMembers() {
+            TreeMap<NodeName, Member> byNode = new TreeMap<>();
             for (com.hazelcast.cluster.Member each : cluster.getMembers()) {
                 Member member = MemberAttributes.read(each.getAttributes());
                 // Two processes of one node can be listed while the failure of the earlier one is not yet detected. The
                 // later one counts.
                 if (member != null) {
-                    seen.merge(member.node(), member, (a, b) -> a.boot() >= b.boot() ? a : b);
+                    byNode.merge(member.node(), member, (a, b) -> a.boot() >= b.boot() ? a : b);
                 }
             }
-            return Collections.unmodifiableSortedMap(seen);
+            return Collections.unmodifiableSortedMap(byNode);
         }
     }
 
     @Override
     public SortedMap<NodeName, Member> members() {
-        return list.members();
+        return memberList.members();
     }
 
     @Override
     public void addListener(MembershipListener listener) {
-        list.addListener(listener);
+        memberList.addListener(listener);
     }
 
     /** After {@link #start}. Waits for some seconds at most, because a start of Hazelcast may wait for other nodes. */
     @Override
     public void close() {
         isClosed = true;
-        waiting.complete(true);
-        stopped.completeOnTimeout(false, CLOSE_SECONDS_MAX, TimeUnit.SECONDS).join();
+        currentWait.complete(true);
+        stopped.completeOnTimeout(false, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join();
     }
 }

@@ -11,20 +11,20 @@ import com.hazelcast.spi.properties.HazelcastProperty;
 /** The settings of Hazelcast. Everything except membership is disabled. */
 final class HazelcastTuning {
     /** A connection counts as lost after this number of failed attempts, with this interval. */
-    private static final int CONNECTION_FAULTS_MAX = 3;
+    private static final int MAX_CONNECTION_FAILURES = 3;
 
-    private static final int CONNECTION_FAULT_MILLIS = 100;
-    private static final int CONNECT_SECONDS_MAX = 2;
-    private static final int MERGE_SECONDS = 5;
+    private static final int CONNECTION_MONITOR_INTERVAL_MILLIS = 100;
+    private static final int CONNECT_TIMEOUT_SECONDS = 2;
+    private static final int MERGE_DELAY_SECONDS = 5;
     /** No data is partitioned, and a low number of partitions causes fewer messages. */
     private static final int PARTITIONS = 3;
 
-    private static final String NO_CLASS = "io.leveret.none";
+    private static final String NONEXISTENT_CLASS = "io.leveret.none";
     /**
      * Members answer each other with serialised exceptions, so these classes must be allowed. One of them means "ask
      * again later". A member that cannot read it waits for seconds before it takes over from a failed one.
      */
-    private static final String[] ANSWERS_OF_MEMBERS = {
+    private static final String[] ALLOWED_RESPONSE_CLASSES = {
         "com.hazelcast.spi.exception.RetryableException",
         "com.hazelcast.spi.exception.RetryableHazelcastException",
         "com.hazelcast.spi.exception.CallerNotMemberException",
@@ -53,14 +53,14 @@ final class HazelcastTuning {
         config.setProperty(ClusterProperty.LOGGING_TYPE.getName(), "slf4j");
         // Each line would begin with the cluster name, which is the only password that Hazelcast has.
         set(config, ClusterProperty.LOGGING_ENABLE_DETAILS, false);
-        network(config, settings);
-        liveness(config, settings);
-        nothingElse(config);
+        configureNetwork(config, settings);
+        configureFailureDetection(config, settings);
+        disableUnusedFeatures(config);
         MemberAttributes.write(config.getMemberAttributeConfig(), settings.self());
         return config;
     }
 
-    private static void network(Config config, MembershipSettings settings) {
+    private static void configureNetwork(Config config, MembershipSettings settings) {
         // This endpoint accepts only members. Clients are refused, so nobody can send code through one.
         AdvancedNetworkConfig network = config.getAdvancedNetworkConfig();
         network.setEnabled(true);
@@ -71,7 +71,7 @@ final class HazelcastTuning {
         network.getJoin().getMulticastConfig().setEnabled(false);
         TcpIpConfig join = network.getJoin().getTcpIpConfig();
         join.setEnabled(true);
-        join.setConnectionTimeoutSeconds(CONNECT_SECONDS_MAX);
+        join.setConnectionTimeoutSeconds(CONNECT_TIMEOUT_SECONDS);
         settings.seeds().forEach(join::addMember);
         set(config, ClusterProperty.SOCKET_BIND_ANY, false);
         // The member binds this address and announces it. With a list of interfaces it would announce the name of a
@@ -80,19 +80,19 @@ final class HazelcastTuning {
         config.setProperty("hazelcast.local.localAddress", settings.address());
     }
 
-    private static void liveness(Config config, MembershipSettings settings) {
+    private static void configureFailureDetection(Config config, MembershipSettings settings) {
         set(config, ClusterProperty.HEARTBEAT_INTERVAL_SECONDS, settings.heartbeatSeconds());
         set(config, ClusterProperty.MAX_NO_HEARTBEAT_SECONDS, settings.self().tickSeconds());
-        set(config, ClusterProperty.CONNECTION_MONITOR_INTERVAL, CONNECTION_FAULT_MILLIS);
-        set(config, ClusterProperty.CONNECTION_MONITOR_MAX_FAULTS, CONNECTION_FAULTS_MAX);
-        set(config, ClusterProperty.MERGE_FIRST_RUN_DELAY_SECONDS, MERGE_SECONDS);
-        set(config, ClusterProperty.MERGE_NEXT_RUN_DELAY_SECONDS, MERGE_SECONDS);
+        set(config, ClusterProperty.CONNECTION_MONITOR_INTERVAL, CONNECTION_MONITOR_INTERVAL_MILLIS);
+        set(config, ClusterProperty.CONNECTION_MONITOR_MAX_FAULTS, MAX_CONNECTION_FAILURES);
+        set(config, ClusterProperty.MERGE_FIRST_RUN_DELAY_SECONDS, MERGE_DELAY_SECONDS);
+        set(config, ClusterProperty.MERGE_NEXT_RUN_DELAY_SECONDS, MERGE_DELAY_SECONDS);
         set(config, ClusterProperty.WAIT_SECONDS_BEFORE_JOIN, 0);
         set(config, ClusterProperty.MAX_WAIT_SECONDS_BEFORE_JOIN, 1);
         set(config, ClusterProperty.EVENT_THREAD_COUNT, 1);
     }
 
-    private static void nothingElse(Config config) {
+    private static void disableUnusedFeatures(Config config) {
         set(config, ClusterProperty.PHONE_HOME_ENABLED, false);
         set(config, ClusterProperty.SHUTDOWNHOOK_ENABLED, false);
         set(config, ClusterProperty.METRICS_ENABLED, false);
@@ -111,12 +111,12 @@ final class HazelcastTuning {
                 .setScriptingEnabled(false)
                 .setConsoleEnabled(false)
                 .setDataAccessEnabled(false);
-        config.getSerializationConfig().setJavaSerializationFilterConfig(allowing(ANSWERS_OF_MEMBERS));
+        config.getSerializationConfig().setJavaSerializationFilterConfig(allowList(ALLOWED_RESPONSE_CLASSES));
         // An allow list with a class that does not exist allows no class.
-        config.getSqlConfig().setJavaReflectionFilterConfig(allowing(NO_CLASS));
+        config.getSqlConfig().setJavaReflectionFilterConfig(allowList(NONEXISTENT_CLASS));
     }
 
-    private static JavaSerializationFilterConfig allowing(String... classes) {
+    private static JavaSerializationFilterConfig allowList(String... classes) {
         JavaSerializationFilterConfig filter = new JavaSerializationFilterConfig();
         filter.setDefaultsDisabled(true);
         filter.getWhitelist().addClasses(classes);

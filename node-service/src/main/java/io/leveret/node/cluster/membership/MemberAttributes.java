@@ -13,8 +13,8 @@ final class MemberAttributes {
     private static final String STORE = "store";
     private static final String BOOT = "boot";
     private static final String VERSION = "version";
-    private static final String TICK = "net_ticktime";
-    private static final String ADDRESS = "address.";
+    private static final String TICK_TIME = "net_ticktime";
+    private static final String ADDRESS_PREFIX = "address.";
 
     private MemberAttributes() {}
 
@@ -23,8 +23,8 @@ final class MemberAttributes {
         attributes.setAttribute(STORE, member.storeId().toString());
         attributes.setAttribute(BOOT, Long.toString(member.boot()));
         attributes.setAttribute(VERSION, member.version());
-        attributes.setAttribute(TICK, Integer.toString(member.tickSeconds()));
-        member.addresses().forEach((purpose, address) -> attributes.setAttribute(ADDRESS + purpose, address));
+        attributes.setAttribute(TICK_TIME, Integer.toString(member.tickSeconds()));
+        member.addresses().forEach((purpose, address) -> attributes.setAttribute(ADDRESS_PREFIX + purpose, address));
     }
 
     /** Null when the attributes do not belong to a node of Leveret. */
@@ -32,8 +32,8 @@ final class MemberAttributes {
         try {
             Map<String, String> addresses = new TreeMap<>();
             attributes.forEach((key, value) -> {
-                if (key.startsWith(ADDRESS)) {
-                    addresses.put(key.substring(ADDRESS.length()), value);
+                if (key.startsWith(ADDRESS_PREFIX)) {
+                    addresses.put(key.substring(ADDRESS_PREFIX.length()), value);
                 }
             });
             return new Member(
@@ -41,7 +41,7 @@ final class MemberAttributes {
                     UUID.fromString(attributes.getOrDefault(STORE, "")),
                     Long.parseLong(attributes.getOrDefault(BOOT, "")),
                     attributes.getOrDefault(VERSION, ""),
-                    Integer.parseInt(attributes.getOrDefault(TICK, "")),
+                    Integer.parseInt(attributes.getOrDefault(TICK_TIME, "")),
                     Map.copyOf(addresses));
         } catch (IllegalArgumentException e) {
             return null;

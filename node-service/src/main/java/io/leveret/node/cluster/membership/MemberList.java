@@ -43,27 +43,27 @@ final class MemberList {
      * Reads the list and reports the differences. Calls run one after the other, so that an older list never replaces a
      * newer one.
      */
-    synchronized void compare(Supplier<SortedMap<NodeName, Member>> seen) {
-        SortedMap<NodeName, Member> now = seen.get();
-        SortedMap<NodeName, Member> before = Objects.requireNonNull(members.getAndSet(now));
-        List<Member> vanished = new ArrayList<>(before.values());
-        vanished.removeAll(now.values());
-        List<Member> appeared = new ArrayList<>(now.values());
-        appeared.removeAll(before.values());
-        for (Member each : vanished) {
-            LOG.warn("membership: node {} is unreachable", each.node());
-            listeners.forEach(listener -> listener.vanished(each));
+    synchronized void refresh(Supplier<SortedMap<NodeName, Member>> memberSupplier) {
+        SortedMap<NodeName, Member> current = memberSupplier.get();
+        SortedMap<NodeName, Member> previous = Objects.requireNonNull(members.getAndSet(current));
+        List<Member> removed = new ArrayList<>(previous.values());
+        removed.removeAll(current.values());
+        List<Member> added = new ArrayList<>(current.values());
+        added.removeAll(previous.values());
+        for (Member member : removed) {
+            LOG.warn("membership: node {} is unreachable", member.node());
+            listeners.forEach(listener -> listener.onMemberRemoved(member));
         }
-        for (Member each : appeared) {
-            LOG.info("membership: node {} is reachable", each.node());
-            if (each.tickSeconds() != tickSeconds) {
+        for (Member member : added) {
+            LOG.info("membership: node {} is reachable", member.node());
+            if (member.tickSeconds() != tickSeconds) {
                 LOG.warn(
                         "net_ticktime mismatch: node {} has {}, this node has {}. Set the same value on all nodes",
-                        each.node(),
-                        each.tickSeconds(),
+                        member.node(),
+                        member.tickSeconds(),
                         tickSeconds);
             }
-            listeners.forEach(listener -> listener.appeared(each));
+            listeners.forEach(listener -> listener.onMemberAdded(member));
         }
     }
 }

@@ -10,9 +10,9 @@ import java.util.List;
  * @param clusterName derived from the secret, so nodes with different secrets never form a cluster
  */
 public record MembershipSettings(Member self, String address, int port, List<String> seeds, String clusterName) {
-    static final int TICKS = 4;
+    static final int HEARTBEATS_PER_TICK_TIME = 4;
 
     int heartbeatSeconds() {
-        return Math.max(1, self.tickSeconds() / TICKS);
+        return Math.max(1, self.tickSeconds() / HEARTBEATS_PER_TICK_TIME);
     }
 }

@@ -22,13 +22,13 @@ public record AppliedEntry(int generation, long term, long index, int checksum) 
     }
 
     public static AppliedEntry read(RecordReader in) {
-        return new AppliedEntry(in.getInt(), in.getVar(), in.getVar(), in.getFixedInt());
+        return new AppliedEntry(in.getInt(), in.getVarint(), in.getVarint(), in.getFixedInt());
     }
 
     public void write(RecordWriter out) {
-        out.putVar(generation);
-        out.putVar(term);
-        out.putVar(index);
+        out.putVarint(generation);
+        out.putVarint(term);
+        out.putVarint(index);
         out.putFixedInt(checksum);
     }
 }

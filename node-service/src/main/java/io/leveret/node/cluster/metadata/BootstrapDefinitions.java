@@ -25,16 +25,16 @@ public final class BootstrapDefinitions {
      * @param clusterId random bytes that no other cluster has
      * @param user null when a definitions file has the users
      */
-    public static ClusterCommand.Form form(
+    public static ClusterCommand.Form formCommand(
             String clusterName, byte[] clusterId, List<VhostName> vhosts, @Nullable BootstrapUser user) {
         String id = Base64.getUrlEncoder().withoutPadding().encodeToString(clusterId);
         List<DefinitionChange> changes = new ArrayList<>();
-        vhosts.forEach(each -> changes.add(
-                new DefinitionChange.PutVhost(new VhostDefinition(each, "Default virtual host", List.of()))));
+        vhosts.forEach(vhost -> changes.add(
+                new DefinitionChange.PutVhost(new VhostDefinition(vhost, "Default virtual host", List.of()))));
         if (user != null) {
             changes.add(new DefinitionChange.PutUser(user.user()));
-            vhosts.forEach(each -> changes.add(new DefinitionChange.PutPermission(
-                    new PermissionDefinition(user.user().name(), each, user.configure(), user.write(), user.read()))));
+            vhosts.forEach(vhost -> changes.add(new DefinitionChange.PutPermission(
+                    new PermissionDefinition(user.user().name(), vhost, user.configure(), user.write(), user.read()))));
         }
         changes.add(new DefinitionChange.PutGlobalParameter(DefinitionsImage.CLUSTER_NAME, clusterName));
         changes.add(new DefinitionChange.PutGlobalParameter(CLUSTER_ID, CLUSTER_ID_PREFIX + id));

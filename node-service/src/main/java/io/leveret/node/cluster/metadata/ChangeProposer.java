@@ -12,18 +12,18 @@ import java.util.function.BiFunction;
 /** Makes commands of changes to definitions, within their limits, and chooses the nodes of new queues. Any thread. */
 public final class ChangeProposer {
     private final MetadataStore store;
-    private final ReplicaSelector choice;
+    private final ReplicaSelector replicaSelector;
     private final DefinitionLimits limits;
-    private final BiFunction<ClusterCommand, String, CompletionStage<Outcome>> propose;
+    private final BiFunction<ClusterCommand, String, CompletionStage<Outcome>> proposer;
 
-    /** @param propose proposes a command for an author */
+    /** @param proposer proposes a command for an author */
     public ChangeProposer(
             MetadataStore store,
-            ReplicaSelector choice,
-            BiFunction<ClusterCommand, String, CompletionStage<Outcome>> propose) {
+            ReplicaSelector replicaSelector,
+            BiFunction<ClusterCommand, String, CompletionStage<Outcome>> proposer) {
         this.store = store;
-        this.choice = choice;
-        this.propose = propose;
+        this.replicaSelector = replicaSelector;
+        this.proposer = proposer;
         this.limits = new DefinitionLimits(store.localNode(), HeapBudget.heapBytes());
         store.addListener(limits);
     }
@@ -33,33 +33,34 @@ public final class ChangeProposer {
     }
 
     public CompletionStage<Outcome> submit(DefinitionChange change, String author) {
-        String refusal = PassiveGuard.refusal(change, store.image());
+        String refusal = PassiveGuard.refusalReason(change, store.image());
         if (refusal != null) {
             return CompletableFuture.completedFuture(Outcome.refused(RefusalKind.PRECONDITION_FAILED, refusal));
         }
-        DefinitionChange plain =
+        DefinitionChange unwrapped =
                 change instanceof DefinitionChange.Replicated replicated ? replicated.change() : change;
         // A queue needs a command of its own. A late one does no harm after a promotion.
         return limits.admit(
-                plain,
+                unwrapped,
                 store.cluster(),
-                () -> propose(plain instanceof DefinitionChange.DeclareQueue ? plain : change, author));
+                () -> propose(unwrapped instanceof DefinitionChange.DeclareQueue ? unwrapped : change, author));
     }
 
     private CompletionStage<Outcome> propose(DefinitionChange change, String author) {
         if (!(change instanceof DefinitionChange.DeclareQueue declare)) {
-            return propose.apply(new ClusterCommand.Define(change), author);
+            return proposer.apply(new ClusterCommand.Define(change), author);
         }
-        return propose.apply(placed(declare, store.cluster()), author).thenCompose(outcome -> {
+        return proposer.apply(declareCommand(declare, store.cluster()), author).thenCompose(outcome -> {
             if (outcome.isRefused() && outcome.requireRefusal().kind() == RefusalKind.UNAVAILABLE) {
                 // All chosen nodes have gone in the meantime. The second choice uses an image that shows this.
-                return store.clusterUpToDate().thenCompose(newest -> propose.apply(placed(declare, newest), author));
+                return store.clusterUpToDate()
+                        .thenCompose(latestImage -> proposer.apply(declareCommand(declare, latestImage), author));
             }
             return CompletableFuture.completedFuture(outcome);
         });
     }
 
-    private ClusterCommand placed(DefinitionChange.DeclareQueue declare, ClusterImage newest) {
-        return new ClusterCommand.Declare(declare, choice.choose(newest, declare, store.localNode()));
+    private ClusterCommand declareCommand(DefinitionChange.DeclareQueue declare, ClusterImage latestImage) {
+        return new ClusterCommand.Declare(declare, replicaSelector.choose(latestImage, declare, store.localNode()));
     }
 }

@@ -16,7 +16,7 @@ import java.util.UUID;
  */
 public sealed interface ClusterCommand {
     /** Whether confirms wait until other nodes know this command, so that they should not wait for Raft's next heartbeat. */
-    default boolean holdsUpConfirms() {
+    default boolean blocksConfirms() {
         return this instanceof Move
                 || this instanceof NodeLeaving
                 || this instanceof NodeDown
@@ -40,9 +40,10 @@ public sealed interface ClusterCommand {
      * A node has started. The node proposes this itself at its start, and again when it sees that it is recorded as
      * down.
      *
-     * @param damaged incarnations of queues whose local replica has lost records
+     * @param corruptQueues incarnations of queues whose local replica has lost records
      */
-    record NodeUp(NodeName node, long boot, UUID storeId, NodeRole role, Set<Long> damaged) implements ClusterCommand {}
+    record NodeUp(NodeName node, long boot, UUID storeId, NodeRole role, Set<Long> corruptQueues)
+            implements ClusterCommand {}
 
     /**
      * A {@link NodeUp} of a node that brings replicas which the metadata does not have any more. They become abandoned
@@ -87,7 +88,7 @@ public sealed interface ClusterCommand {
      *
      * @param founders all voters as this node knows them; they count only while the cluster has no addresses
      */
-    record PutAddress(MemberAddress own, List<MemberAddress> founders) implements ClusterCommand {}
+    record PutAddress(MemberAddress address, List<MemberAddress> founders) implements ClusterCommand {}
 
     /** The leader has taken over and may commit. */
     record Open(List<Step> steps) implements ClusterCommand {

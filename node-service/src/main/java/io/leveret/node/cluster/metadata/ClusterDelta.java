@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isReload true after a whole image was installed: the lists are empty, and everything may have changed
  * @param nodes nodes whose record has changed
- * @param deletesOnPurpose a client, an operator or their own rule has asked for the deletion of any queues; they were not lost
+ * @param isDeliberateDeletion a client, an operator or their own rule has asked for the deletion of any queues; they were not lost
  */
 public record ClusterDelta(
         boolean isReload,
@@ -20,7 +20,7 @@ public record ClusterDelta(
         Set<NodeName> nodes,
         List<PlacementChange> placements,
         List<Promotion> promotions,
-        boolean deletesOnPurpose) {
+        boolean isDeliberateDeletion) {
     /** Nothing has changed. */
     public static final ClusterDelta NONE =
             new ClusterDelta(false, DefinitionsDelta.NONE, Set.of(), List.of(), List.of(), false);

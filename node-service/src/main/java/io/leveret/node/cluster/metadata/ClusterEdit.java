@@ -31,7 +31,7 @@ public final class ClusterEdit {
      * More than the number of proposals that a client may have unanswered, so no result is dropped that is still
      * needed.
      */
-    static final int RESULTS_PER_CLIENT_MAX = 4096;
+    static final int MAX_RESULTS_PER_CLIENT = 4096;
 
     static final int GENERATION_SHIFT = 48;
 
@@ -39,47 +39,47 @@ public final class ClusterEdit {
     TreePMap<NodeName, ClusterNode> nodes = TreePMap.empty();
     TreePMap<NodeName, MemberAddress> addresses = TreePMap.empty();
     TreePMap<QueueName, QueuePlacement> placements = TreePMap.empty();
-    TreePMap<Long, QueueName> names = TreePMap.empty();
+    TreePMap<Long, QueueName> queuesByIncarnation = TreePMap.empty();
     TreePMap<ExchangeName, Long> transientExchanges = TreePMap.empty();
     TreePMap<NodeName, ClientResults> results = TreePMap.empty();
     TreePMap<NodeName, NodeLoad> loads = TreePMap.empty();
     TreePMap<String, TaskOwner> tasks = TreePMap.empty();
-    int lastNumber;
-    long lastReplica;
+    int lastNodeNumber;
+    long lastReplicaGeneration;
     int generation;
     boolean isFormed;
     long index;
 
     /** The command comes from a log of format 1, and has the effect that it had there: see {@link V1MetadataRules}. */
-    boolean isFormatOne;
+    boolean isV1Command;
 
-    /** See {@link ClusterDelta#deletesOnPurpose}. */
-    boolean deletesOnPurpose;
+    /** See {@link ClusterDelta#isDeliberateDeletion}. */
+    boolean isDeliberateDeletion;
 
-    final Set<NodeName> nodesChanged = new TreeSet<>();
+    final Set<NodeName> changedNodes = new TreeSet<>();
     private final List<DefinitionsDelta> definitionDeltas = new ArrayList<>();
-    private final Map<Long, PlacementChange> changes = new LinkedHashMap<>();
+    private final Map<Long, PlacementChange> placementChanges = new LinkedHashMap<>();
     private final List<Promotion> promotions = new ArrayList<>();
     private final Map<VhostName, PolicyMatcher> matchers = new HashMap<>();
 
     /** An edit of the empty image. */
     ClusterEdit() {}
 
-    public ClusterEdit(ClusterImage from, long entry) {
-        definitions = from.definitions;
-        nodes = from.nodes;
-        addresses = from.addresses;
-        placements = from.placements;
-        names = from.names;
-        transientExchanges = from.transientExchanges;
-        results = from.results;
-        loads = from.loads;
-        tasks = from.tasks;
-        lastNumber = from.lastNumber;
-        lastReplica = from.lastReplica;
-        generation = from.generation;
-        isFormed = from.isFormed;
-        index = entry;
+    public ClusterEdit(ClusterImage base, long entryIndex) {
+        definitions = base.definitions;
+        nodes = base.nodes;
+        addresses = base.addresses;
+        placements = base.placements;
+        queuesByIncarnation = base.queuesByIncarnation;
+        transientExchanges = base.transientExchanges;
+        results = base.results;
+        loads = base.loads;
+        tasks = base.tasks;
+        lastNodeNumber = base.lastNodeNumber;
+        lastReplicaGeneration = base.lastReplicaGeneration;
+        generation = base.generation;
+        isFormed = base.isFormed;
+        index = entryIndex;
     }
 
     ClusterImage image() {
@@ -90,24 +90,24 @@ public final class ClusterEdit {
         return new ClusterDelta(
                 false,
                 DefinitionsDelta.merge(definitionDeltas),
-                Set.copyOf(nodesChanged),
-                List.copyOf(changes.values()),
+                Set.copyOf(changedNodes),
+                List.copyOf(placementChanges.values()),
                 List.copyOf(promotions),
-                deletesOnPurpose);
+                isDeliberateDeletion);
     }
 
     /**
      * Returns a number above the given one. It is also above all numbers given out by metadata that a forced start
      * lost.
      */
-    long next(long number) {
+    long nextAbove(long number) {
         return Math.max(number, ((long) generation << GENERATION_SHIFT)) + 1;
     }
 
     /** The generation of a replica that begins empty. No other replica of any queue has ever had it. */
-    long newReplica() {
-        lastReplica = next(lastReplica);
-        return lastReplica;
+    long nextReplicaGeneration() {
+        lastReplicaGeneration = nextAbove(lastReplicaGeneration);
+        return lastReplicaGeneration;
     }
 
     /** The incarnation of the queue that this entry creates. */
@@ -128,33 +128,33 @@ public final class ClusterEdit {
         nodes = nodes.minus(node);
         addresses = addresses.minus(node);
         results = results.minus(node);
-        nodesChanged.add(node);
+        changedNodes.add(node);
     }
 
     void put(ClusterNode node) {
         nodes = nodes.plus(node.name(), node);
-        nodesChanged.add(node.name());
+        changedNodes.add(node.name());
     }
 
     @Nullable
     QueuePlacement placement(long incarnation) {
-        QueueName name = names.get(incarnation);
+        QueueName name = queuesByIncarnation.get(incarnation);
         return name == null ? null : placements.get(name);
     }
 
     void put(QueuePlacement placement) {
         QueuePlacement before = placements.get(placement.queue());
         placements = placements.plus(placement.queue(), placement);
-        names = names.plus(placement.incarnation(), placement.queue());
-        changed(placement.queue(), placement.incarnation(), before, placement);
+        queuesByIncarnation = queuesByIncarnation.plus(placement.incarnation(), placement.queue());
+        recordPlacementChange(placement.queue(), placement.incarnation(), before, placement);
     }
 
-    void tell(Promotion promotion) {
+    void addPromotion(Promotion promotion) {
         promotions.add(promotion);
     }
 
     /** The mirroring policy of a queue, from its ha-* keys; null when it has none. */
-    public @Nullable MirroringPolicy mirroring(QueueName name) {
+    public @Nullable MirroringPolicy mirroringPolicy(QueueName name) {
         QueueDefinition queue = definitions.queue(name);
         if (queue == null) {
             return null;
@@ -165,7 +165,7 @@ public final class ClusterEdit {
                         definitions.policies(vhost).values(),
                         definitions.operatorPolicies(vhost).values()));
         // Format 1 had no quorum queues, and ignored the argument.
-        return (isFormatOne && queue.isQuorum() ? matcher.forQueue(name.value()) : matcher.forQueue(queue)).mirroring();
+        return (isV1Command && queue.isQuorum() ? matcher.forQueue(name.value()) : matcher.forQueue(queue)).mirroring();
     }
 
     boolean isDurable(QueueName name) {
@@ -174,7 +174,7 @@ public final class ClusterEdit {
     }
 
     /** Applies a change of definitions, and removes the placements of the queues that it deletes. */
-    Outcome define(DefinitionChange change) {
+    Outcome applyDefinitionChange(DefinitionChange change) {
         DefinitionChange.AppliedChange applied = change.applyTo(definitions);
         accept(applied);
         return applied.outcome();
@@ -185,7 +185,7 @@ public final class ClusterEdit {
         DefinitionsDelta delta = applied.delta();
         definitionDeltas.add(delta);
         matchers.keySet().removeAll(delta.policies());
-        delta.queuesDeleted().forEach(queue -> end(queue.name()));
+        delta.queuesDeleted().forEach(queue -> removePlacement(queue.name()));
         for (ExchangeDefinition exchange : delta.exchangesDeclared()) {
             if (!exchange.isDurable()) {
                 transientExchanges = transientExchanges.plus(exchange.name(), index);
@@ -196,32 +196,32 @@ public final class ClusterEdit {
         }
     }
 
-    private void end(QueueName name) {
+    private void removePlacement(QueueName name) {
         QueuePlacement before = placements.get(name);
         if (before != null) {
             placements = placements.minus(name);
-            names = names.minus(before.incarnation());
-            changed(name, before.incarnation(), before, null);
+            queuesByIncarnation = queuesByIncarnation.minus(before.incarnation());
+            recordPlacementChange(name, before.incarnation(), before, null);
         }
     }
 
-    private void changed(
+    private void recordPlacementChange(
             QueueName name, long incarnation, @Nullable QueuePlacement before, @Nullable QueuePlacement after) {
-        count(before, -1);
-        count(after, 1);
-        PlacementChange earlier = changes.get(incarnation);
-        QueuePlacement first = earlier == null ? before : earlier.before();
-        changes.put(incarnation, new PlacementChange(name, incarnation, first, after));
+        adjustLoads(before, -1);
+        adjustLoads(after, 1);
+        PlacementChange previousChange = placementChanges.get(incarnation);
+        QueuePlacement original = previousChange == null ? before : previousChange.before();
+        placementChanges.put(incarnation, new PlacementChange(name, incarnation, original, after));
     }
 
-    private void count(@Nullable QueuePlacement placement, int by) {
+    private void adjustLoads(@Nullable QueuePlacement placement, int increment) {
         if (placement == null) {
             return;
         }
-        for (Replica each : placement.replicas()) {
-            NodeLoad load =
-                    loads.getOrDefault(each.node(), NodeLoad.NONE).plus(placement.isLedBy(each.node()) ? by : 0, by);
-            loads = load.equals(NodeLoad.NONE) ? loads.minus(each.node()) : loads.plus(each.node(), load);
+        for (Replica replica : placement.replicas()) {
+            NodeLoad load = loads.getOrDefault(replica.node(), NodeLoad.NONE)
+                    .plus(placement.isLedBy(replica.node()) ? increment : 0, increment);
+            loads = load.equals(NodeLoad.NONE) ? loads.minus(replica.node()) : loads.plus(replica.node(), load);
         }
     }
 }

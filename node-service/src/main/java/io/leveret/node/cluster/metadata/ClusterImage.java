@@ -30,7 +30,7 @@ public final class ClusterImage {
     public static final ClusterImage EMPTY = new ClusterEdit().image();
 
     /** The image keeps outcomes, so this has nothing of the exception, whose text may differ between nodes. */
-    private static final Outcome NOT_APPLICABLE = Outcome.refused(
+    private static final Outcome INTERNAL_ERROR_OUTCOME = Outcome.refused(
             RefusalKind.PRECONDITION_FAILED,
             "the change cannot be applied because of an internal error, and has no effect: see the log of any node");
 
@@ -38,7 +38,7 @@ public final class ClusterImage {
     final TreePMap<NodeName, ClusterNode> nodes;
     final TreePMap<NodeName, MemberAddress> addresses;
     final TreePMap<QueueName, QueuePlacement> placements;
-    final TreePMap<Long, QueueName> names;
+    final TreePMap<Long, QueueName> queuesByIncarnation;
     /** Exchanges that are not durable, with the log index of their declaration. */
     final TreePMap<ExchangeName, Long> transientExchanges;
 
@@ -48,9 +48,9 @@ public final class ClusterImage {
 
     final TreePMap<String, TaskOwner> tasks;
 
-    final int lastNumber;
+    final int lastNodeNumber;
     /** The generation that was given to a replica last. */
-    public final long lastReplica;
+    public final long lastReplicaGeneration;
 
     final int generation;
     final boolean isFormed;
@@ -61,13 +61,13 @@ public final class ClusterImage {
         this.nodes = edit.nodes;
         this.addresses = edit.addresses;
         this.placements = edit.placements;
-        this.names = edit.names;
+        this.queuesByIncarnation = edit.queuesByIncarnation;
         this.transientExchanges = edit.transientExchanges;
         this.results = edit.results;
         this.loads = edit.loads;
         this.tasks = edit.tasks;
-        this.lastNumber = edit.lastNumber;
-        this.lastReplica = edit.lastReplica;
+        this.lastNodeNumber = edit.lastNodeNumber;
+        this.lastReplicaGeneration = edit.lastReplicaGeneration;
         this.generation = edit.generation;
         this.isFormed = edit.isFormed;
         this.index = edit.index;
@@ -79,13 +79,13 @@ public final class ClusterImage {
     /**
      * The result of a command.
      *
-     * @param fault what its rule has thrown, for the log; the command is refused then
+     * @param error what its rule has thrown, for the log; the command is refused then
      */
     public record Applied(
             ClusterImage image,
             Outcome outcome,
             ClusterDelta delta,
-            @Nullable RuntimeException fault) {
+            @Nullable RuntimeException error) {
         Applied(ClusterImage image, Outcome outcome, ClusterDelta delta) {
             this(image, outcome, delta, null);
         }
@@ -109,8 +109,8 @@ public final class ClusterImage {
      * The mirrored queues that could lose messages if the node left for good: no other live node has them in sync, or
      * the node may have messages that their leader lacks.
      */
-    public List<QueueName> queuesNeeding(NodeName node) {
-        return NodeRules.needing(new ClusterEdit(this, index), node);
+    public List<QueueName> queuesDependingOn(NodeName node) {
+        return NodeRules.queuesDependingOn(new ClusterEdit(this, index), node);
     }
 
     /** Whether the node belongs to the cluster, even if it has never been up. */
@@ -144,7 +144,7 @@ public final class ClusterImage {
         for (NodeName node : nodes.keySet()) {
             String zone = zone(node);
             if (zone != null) {
-                zones.computeIfAbsent(zone, first -> new ArrayList<>()).add(node);
+                zones.computeIfAbsent(zone, key -> new ArrayList<>()).add(node);
             }
         }
         return zones;
@@ -156,7 +156,7 @@ public final class ClusterImage {
     }
 
     static int dataNodeCount(Collection<ClusterNode> nodes) {
-        return (int) nodes.stream().filter(each -> !each.isWitness()).count();
+        return (int) nodes.stream().filter(node -> !node.isWitness()).count();
     }
 
     public boolean isLive(NodeName name) {
@@ -165,9 +165,9 @@ public final class ClusterImage {
     }
 
     /** The live nodes other than this one, by name. */
-    public List<NodeName> liveBesides(NodeName self) {
+    public List<NodeName> otherLiveNodes(NodeName self) {
         return nodes.keySet().stream()
-                .filter(each -> isLive(each) && !each.equals(self))
+                .filter(node -> isLive(node) && !node.equals(self))
                 .toList();
     }
 
@@ -180,7 +180,7 @@ public final class ClusterImage {
     public Collection<QueuePlacement> placements(VhostName vhost) {
         // The empty name sorts before all others.
         return placements.tailMap(new QueueName(vhost, "")).values().stream()
-                .takeWhile(each -> each.queue().vhost().equals(vhost))
+                .takeWhile(placement -> placement.queue().vhost().equals(vhost))
                 .toList();
     }
 
@@ -190,7 +190,7 @@ public final class ClusterImage {
 
     /** The placement of an incarnation of a queue; null when it was deleted. */
     public @Nullable QueuePlacement placement(long incarnation) {
-        QueueName name = names.get(incarnation);
+        QueueName name = queuesByIncarnation.get(incarnation);
         return name == null ? null : placements.get(name);
     }
 
@@ -220,8 +220,8 @@ public final class ClusterImage {
     }
 
     /** Applies a command that is proposed only once. */
-    public Applied apply(long entry, ClusterCommand command) {
-        return perform(entry, command, (edit, outcome) -> {});
+    public Applied apply(long entryIndex, ClusterCommand command) {
+        return applyRule(entryIndex, command, (edit, outcome) -> {});
     }
 
     /**
@@ -229,56 +229,59 @@ public final class ClusterImage {
      * not caught: a lack of memory or stack strikes one node only, which must stop rather than go its own way.
      */
     @SuppressWarnings("IllegalCatch") // the command is in the log, and would otherwise stop every node at every start
-    private Applied perform(long entry, ClusterCommand command, BiConsumer<ClusterEdit, Outcome> remember) {
-        ClusterEdit edit = new ClusterEdit(this, entry);
+    private Applied applyRule(
+            long entryIndex, ClusterCommand command, BiConsumer<ClusterEdit, Outcome> outcomeRecorder) {
+        ClusterEdit edit = new ClusterEdit(this, entryIndex);
         Outcome outcome;
-        RuntimeException fault = null;
+        RuntimeException error = null;
         try {
             outcome = CommandRules.apply(edit, command);
         } catch (RuntimeException e) {
-            edit = new ClusterEdit(this, entry);
-            outcome = NOT_APPLICABLE;
-            fault = e;
+            edit = new ClusterEdit(this, entryIndex);
+            outcome = INTERNAL_ERROR_OUTCOME;
+            error = e;
         }
-        remember.accept(edit, outcome);
-        return new Applied(edit.image(), outcome, edit.delta(), fault);
+        outcomeRecorder.accept(edit, outcome);
+        return new Applied(edit.image(), outcome, edit.delta(), error);
     }
 
     /**
      * Applies a command, unless the image already contains this proposal. Then the outcome is that of the first time.
      */
-    public Applied apply(long entry, ProposalId op, ClusterCommand command) {
-        ClusterEdit edit = new ClusterEdit(this, entry);
-        ClientResults client = results.get(op.node());
-        boolean isKnown = client != null && client.storeId().equals(op.storeId());
-        if (client != null && isKnown && op.boot() < client.boot()) {
+    public Applied apply(long entryIndex, ProposalId proposalId, ClusterCommand command) {
+        ClusterEdit edit = new ClusterEdit(this, entryIndex);
+        ClientResults client = results.get(proposalId.node());
+        boolean isSameStore = client != null && client.storeId().equals(proposalId.storeId());
+        if (client != null && isSameStore && proposalId.boot() < client.boot()) {
             // The process that proposed this has ended. Nobody waits for the answer, and the results of its boot are
             // dropped.
             Outcome outcome = Outcome.refused(RefusalKind.STALE, "proposed by an earlier boot");
             return new Applied(edit.image(), outcome, ClusterDelta.NONE);
         }
-        if (client != null && isKnown && op.boot() == client.boot()) {
-            Outcome earlier = client.byNumber().get(op.number());
-            if (earlier != null || op.number() < client.floor()) {
-                return new Applied(edit.image(), earlier == null ? Outcome.UNCHANGED : earlier, ClusterDelta.NONE);
+        if (client != null && isSameStore && proposalId.boot() == client.boot()) {
+            Outcome previousOutcome = client.byNumber().get(proposalId.number());
+            if (previousOutcome != null || proposalId.number() < client.floor()) {
+                return new Applied(
+                        edit.image(), previousOutcome == null ? Outcome.UNCHANGED : previousOutcome, ClusterDelta.NONE);
             }
         } else {
-            client = new ClientResults(op.storeId(), op.boot(), 0, TreePMap.empty());
+            client = new ClientResults(proposalId.storeId(), proposalId.boot(), 0, TreePMap.empty());
         }
         ClientResults proposer = client;
-        return perform(
-                entry,
+        return applyRule(
+                entryIndex,
                 command,
-                (next, outcome) -> next.results = next.results.plus(op.node(), remembered(proposer, op, outcome)));
+                (next, outcome) -> next.results =
+                        next.results.plus(proposalId.node(), withOutcome(proposer, proposalId, outcome)));
     }
 
-    private static ClientResults remembered(ClientResults client, ProposalId op, Outcome outcome) {
-        TreePMap<Long, Outcome> byNumber = client.byNumber().plus(op.number(), outcome);
-        long floor = Math.max(client.floor(), op.floor());
+    private static ClientResults withOutcome(ClientResults client, ProposalId proposalId, Outcome outcome) {
+        TreePMap<Long, Outcome> byNumber = client.byNumber().plus(proposalId.number(), outcome);
+        long floor = Math.max(client.floor(), proposalId.floor());
         while (byNumber.firstKey() < floor && byNumber.size() > 1) {
             byNumber = byNumber.minusFirstEntry();
         }
-        while (byNumber.size() > ClusterEdit.RESULTS_PER_CLIENT_MAX) {
+        while (byNumber.size() > ClusterEdit.MAX_RESULTS_PER_CLIENT) {
             byNumber = byNumber.minusFirstEntry();
         }
         return new ClientResults(client.storeId(), client.boot(), floor, byNumber);

@@ -52,39 +52,39 @@ public final class CommandCodec {
     private static final int VERSION = 1;
 
     /** In place of the version: an entry with several proposals. */
-    private static final int GROUP = 2;
+    private static final int GROUP_MARKER = 2;
 
     private static final Map<Integer, Layout<?>> BY_TAG = new HashMap<>();
     private static final Map<Class<?>, Layout<?>> BY_CLASS = new HashMap<>();
 
     static {
-        cluster();
-        tasks();
-        members();
-        leadership();
-        evictions();
-        placement();
+        registerClusterCommands();
+        registerTaskCommands();
+        registerMemberCommands();
+        registerLeadershipCommands();
+        registerEvictionCommands();
+        registerPlacementCommands();
     }
 
     private CommandCodec() {}
 
     /** A command and the id of its proposal. */
-    public record Proposal(ProposalId op, ClusterCommand command) {}
+    public record Proposal(ProposalId proposalId, ClusterCommand command) {}
 
     private record Layout<C>(
-            int tag, BiConsumer<RecordWriter, C> write, Function<RecordReader, ? extends ClusterCommand> read) {}
+            int tag, BiConsumer<RecordWriter, C> encoder, Function<RecordReader, ? extends ClusterCommand> decoder) {}
 
     public static byte[] encode(Proposal proposal) {
         RecordWriter out = new RecordWriter();
         out.putByte(VERSION);
-        ProposalId op = proposal.op();
-        out.putText(op.node().value());
-        SnapshotCodec.writeUuid(out, op.storeId());
-        out.putVar(op.boot());
-        out.putVar(op.number());
-        out.putVar(op.floor());
+        ProposalId proposalId = proposal.proposalId();
+        out.putText(proposalId.node().value());
+        SnapshotCodec.writeUuid(out, proposalId.storeId());
+        out.putVarint(proposalId.boot());
+        out.putVarint(proposalId.number());
+        out.putVarint(proposalId.floor());
         write(out, proposal.command());
-        return out.sealed();
+        return out.finishWithChecksum();
     }
 
     /**
@@ -93,17 +93,17 @@ public final class CommandCodec {
      * @throws CodecException when the command has a value that cannot be written or read
      */
     @SuppressWarnings("IllegalCatch") // the values come from users
-    public static byte[] encodeReadable(Proposal proposal) {
+    public static byte[] encodeAndVerify(Proposal proposal) {
         try {
             byte[] bytes = encode(proposal);
             decode(bytes);
             return bytes;
         } catch (RuntimeException e) {
-            Throwable first = e;
-            while (first.getCause() != null) {
-                first = first.getCause();
+            Throwable rootCause = e;
+            while (rootCause.getCause() != null) {
+                rootCause = rootCause.getCause();
             }
-            throw new CodecException(String.valueOf(first.getMessage()), e);
+            throw new CodecException(String.valueOf(rootCause.getMessage()), e);
         }
     }
 
@@ -113,19 +113,19 @@ public final class CommandCodec {
             return proposals.get(0);
         }
         RecordWriter out = new RecordWriter();
-        out.putByte(GROUP);
+        out.putByte(GROUP_MARKER);
         out.putList(proposals, RecordWriter::putBytes);
-        return out.sealed();
+        return out.finishWithChecksum();
     }
 
     /** The proposals of an entry that is not empty. @throws CodecException when it is not of {@link #group} */
     public static List<Proposal> ungroup(byte[] entry) {
-        if (entry[0] != GROUP) {
+        if (entry[0] != GROUP_MARKER) {
             return List.of(decode(entry));
         }
-        RecordReader in = RecordReader.ofSealed(entry);
+        RecordReader in = RecordReader.ofChecksummed(entry);
         in.getByte();
-        List<Proposal> proposals = in.getList(each -> decode(each.getBytes()));
+        List<Proposal> proposals = in.getList(reader -> decode(reader.getBytes()));
         in.expectEnd();
         return proposals;
     }
@@ -136,25 +136,26 @@ public final class CommandCodec {
     }
 
     /** @throws CodecException when the bytes are not a log entry that release 0.1.0 can have written */
-    public static Proposal decodeFormatOne(byte[] bytes) {
+    public static Proposal decodeV1(byte[] bytes) {
         return decode(bytes, in -> {
             int tag = in.getByte();
             if (tag > 29 || (tag > 9 && tag < 20)) {
                 throw CodecException.unknown("beside files of format 1, a command with tag", tag);
             }
-            return tag == 1 ? new Define(ChangeCodec.readFormatOne(in)) : read(in, tag);
+            return tag == 1 ? new Define(ChangeCodec.readV1(in)) : read(in, tag);
         });
     }
 
-    private static Proposal decode(byte[] bytes, Function<RecordReader, ClusterCommand> command) {
-        RecordReader in = RecordReader.ofSealed(bytes);
+    private static Proposal decode(byte[] bytes, Function<RecordReader, ClusterCommand> commandReader) {
+        RecordReader in = RecordReader.ofChecksummed(bytes);
         int version = in.getByte();
         if (version != VERSION) {
             throw CodecException.unknown("a command of version", version);
         }
         try {
-            ProposalId op = new ProposalId(node(in), SnapshotCodec.uuid(in), in.getVar(), in.getVar(), in.getVar());
-            Proposal proposal = new Proposal(op, command.apply(in));
+            ProposalId proposalId = new ProposalId(
+                    readNode(in), SnapshotCodec.readUuid(in), in.getVarint(), in.getVarint(), in.getVarint());
+            Proposal proposal = new Proposal(proposalId, commandReader.apply(in));
             in.expectEnd();
             return proposal;
         } catch (IllegalArgumentException e) {
@@ -164,9 +165,10 @@ public final class CommandCodec {
 
     private static void write(RecordWriter out, ClusterCommand command) {
         @SuppressWarnings("unchecked") // the table maps each class to the layout of its own commands
-        Layout<ClusterCommand> form = (Layout<ClusterCommand>) Objects.requireNonNull(BY_CLASS.get(command.getClass()));
-        out.putByte(form.tag);
-        form.write.accept(out, command);
+        Layout<ClusterCommand> layout =
+                (Layout<ClusterCommand>) Objects.requireNonNull(BY_CLASS.get(command.getClass()));
+        out.putByte(layout.tag);
+        layout.encoder.accept(out, command);
     }
 
     private static ClusterCommand read(RecordReader in) {
@@ -174,252 +176,278 @@ public final class CommandCodec {
     }
 
     private static ClusterCommand read(RecordReader in, int tag) {
-        Layout<?> form = BY_TAG.get(tag);
-        if (form == null) {
+        Layout<?> layout = BY_TAG.get(tag);
+        if (layout == null) {
             throw CodecException.unknown("a command with tag", tag);
         }
-        return form.read.apply(in);
+        return layout.decoder.apply(in);
     }
 
-    private static <C extends ClusterCommand> void form(
-            int tag, Class<C> type, BiConsumer<RecordWriter, C> write, Function<RecordReader, C> read) {
-        Layout<C> form = new Layout<>(tag, write, read);
-        BY_TAG.put(tag, form);
-        BY_CLASS.put(type, form);
+    private static <C extends ClusterCommand> void register(
+            int tag, Class<C> type, BiConsumer<RecordWriter, C> encoder, Function<RecordReader, C> decoder) {
+        Layout<C> layout = new Layout<>(tag, encoder, decoder);
+        BY_TAG.put(tag, layout);
+        BY_CLASS.put(type, layout);
     }
 
-    private static void cluster() {
-        form(1, Define.class, (out, c) -> ChangeCodec.write(out, c.change()), in -> new Define(ChangeCodec.read(in)));
-        form(
+    private static void registerClusterCommands() {
+        register(
+                1,
+                Define.class,
+                (out, c) -> ChangeCodec.write(out, c.change()),
+                in -> new Define(ChangeCodec.read(in)));
+        register(
                 2,
                 Declare.class,
                 (out, c) -> {
                     ChangeCodec.write(out, c.change());
-                    out.putList(c.replicas(), (to, each) -> to.putText(each.value()));
+                    out.putList(c.replicas(), (writer, node) -> writer.putText(node.value()));
                 },
-                CommandCodec::declare);
-        form(
+                CommandCodec::readDeclare);
+        register(
                 3,
                 Form.class,
                 (out, c) -> out.putList(c.changes(), ChangeCodec::write),
                 in -> new Form(in.getList(ChangeCodec::read)));
-        form(4, NodeUp.class, CommandCodec::writeUp, CommandCodec::up);
-        form(
+        register(4, NodeUp.class, CommandCodec::writeNodeUp, CommandCodec::readNodeUp);
+        register(
                 15,
                 ClusterCommand.NodeBack.class,
                 (out, c) -> {
-                    writeUp(out, c.up());
+                    writeNodeUp(out, c.up());
                     out.putList(
                             new TreeMap<>(c.replicas()).entrySet(),
-                            (to, each) -> numbers(to, each.getKey(), each.getValue()));
+                            (writer, entry) -> writeNumbers(writer, entry.getKey(), entry.getValue()));
                 },
                 in -> new ClusterCommand.NodeBack(
-                        up(in),
-                        in.getList(from -> Map.entry(from.getVar(), from.getVar())).stream()
+                        readNodeUp(in),
+                        in.getList(reader -> Map.entry(reader.getVarint(), reader.getVarint())).stream()
                                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
-        form(
+        register(
                 16,
                 ClusterCommand.DeleteTransientExchanges.class,
                 (out, c) -> out.putList(
                         new TreeMap<>(c.exitedBoots()).entrySet(),
-                        (to, each) -> nodeBoot(to, each.getKey(), each.getValue())),
+                        (writer, entry) -> writeNodeAndBoot(writer, entry.getKey(), entry.getValue())),
                 in -> new ClusterCommand.DeleteTransientExchanges(
-                        in.getList(from -> Map.entry(node(from), from.getVar())).stream()
+                        in.getList(reader -> Map.entry(readNode(reader), reader.getVarint())).stream()
                                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
-        form(
+        register(
                 5,
                 NodeDown.class,
-                (out, c) -> nodeBoot(out, c.node(), c.boot()),
-                in -> new NodeDown(node(in), in.getVar()));
-        form(
+                (out, c) -> writeNodeAndBoot(out, c.node(), c.boot()),
+                in -> new NodeDown(readNode(in), in.getVarint()));
+        register(
                 6,
                 NodeLeaving.class,
-                (out, c) -> nodeBoot(out, c.node(), c.boot()),
-                in -> new NodeLeaving(node(in), in.getVar()));
-        form(
+                (out, c) -> writeNodeAndBoot(out, c.node(), c.boot()),
+                in -> new NodeLeaving(readNode(in), in.getVarint()));
+        register(
                 7,
                 SetDraining.class,
                 (out, c) -> {
                     out.putText(c.node().value());
                     out.putFlag(c.isDraining());
                 },
-                in -> new SetDraining(node(in), in.getFlag()));
-        form(8, ForgetNode.class, (out, c) -> out.putText(c.node().value()), in -> new ForgetNode(node(in)));
-        form(9, RaiseGeneration.class, (out, c) -> out.putVar(c.generation()), in -> new RaiseGeneration(in.getInt()));
-        form(99, OfFormatOne.class, (out, c) -> write(out, c.command()), in -> new OfFormatOne(read(in)));
+                in -> new SetDraining(readNode(in), in.getFlag()));
+        register(8, ForgetNode.class, (out, c) -> out.putText(c.node().value()), in -> new ForgetNode(readNode(in)));
+        register(
+                9,
+                RaiseGeneration.class,
+                (out, c) -> out.putVarint(c.generation()),
+                in -> new RaiseGeneration(in.getInt()));
+        register(99, OfFormatOne.class, (out, c) -> write(out, c.command()), in -> new OfFormatOne(read(in)));
     }
 
-    private static void members() {
-        form(
+    private static void registerMemberCommands() {
+        register(
                 12,
                 PutAddress.class,
                 (out, c) -> {
-                    out.putText(c.own().toString());
-                    out.putList(c.founders(), (to, each) -> to.putText(each.toString()));
+                    out.putText(c.address().toString());
+                    out.putList(c.founders(), (writer, address) -> writer.putText(address.toString()));
                 },
                 in -> new PutAddress(
-                        MemberAddress.parse(in.getText()), in.getList(from -> MemberAddress.parse(from.getText()))));
-        form(13, LeaveCluster.class, (out, c) -> out.putText(c.node().value()), in -> new LeaveCluster(node(in)));
-        form(
+                        MemberAddress.parse(in.getText()),
+                        in.getList(reader -> MemberAddress.parse(reader.getText()))));
+        register(
+                13,
+                LeaveCluster.class,
+                (out, c) -> out.putText(c.node().value()),
+                in -> new LeaveCluster(readNode(in)));
+        register(
                 14,
                 RenameNode.class,
                 (out, c) -> {
                     out.putText(c.from().value());
                     out.putText(c.to().value());
                 },
-                in -> new RenameNode(node(in), node(in)));
+                in -> new RenameNode(readNode(in), readNode(in)));
     }
 
-    private static void tasks() {
-        form(
+    private static void registerTaskCommands() {
+        register(
                 10,
                 TakeTask.class,
                 (out, c) -> {
                     out.putText(c.task());
-                    nodeBoot(out, c.node(), c.boot());
+                    writeNodeAndBoot(out, c.node(), c.boot());
                 },
-                in -> new TakeTask(in.getText(), node(in), in.getVar()));
-        form(
+                in -> new TakeTask(in.getText(), readNode(in), in.getVarint()));
+        register(
                 11,
                 LeaveTask.class,
                 (out, c) -> {
                     out.putText(c.task());
-                    nodeBoot(out, c.node(), c.boot());
+                    writeNodeAndBoot(out, c.node(), c.boot());
                 },
-                in -> new LeaveTask(in.getText(), node(in), in.getVar()));
+                in -> new LeaveTask(in.getText(), readNode(in), in.getVarint()));
     }
 
-    private static void leadership() {
-        form(
+    private static void registerLeadershipCommands() {
+        register(
                 20,
                 Open.class,
-                (out, c) -> out.putList(c.steps(), (to, s) -> numbers(to, s.incarnation(), s.epoch())),
-                in -> new Open(in.getList(from -> new Open.Step(from.getVar(), from.getVar()))));
-        form(
+                (out, c) -> out.putList(c.steps(), (writer, s) -> writeNumbers(writer, s.incarnation(), s.epoch())),
+                in -> new Open(in.getList(reader -> new Open.Step(reader.getVarint(), reader.getVarint()))));
+        register(
                 21,
                 Join.class,
-                (out, c) -> out.putList(c.steps(), (to, s) -> {
-                    to.putVar(s.incarnation());
-                    to.putText(s.node().value());
-                    numbers(to, s.epoch(), s.version(), s.boot(), s.generation());
+                (out, c) -> out.putList(c.steps(), (writer, s) -> {
+                    writer.putVarint(s.incarnation());
+                    writer.putText(s.node().value());
+                    writeNumbers(writer, s.epoch(), s.version(), s.boot(), s.generation());
                 }),
-                in -> new Join(in.getList(from -> new Join.Step(
-                        from.getVar(), node(from), from.getVar(), from.getVar(), from.getVar(), from.getVar()))));
-        form(
+                in -> new Join(in.getList(reader -> new Join.Step(
+                        reader.getVarint(),
+                        readNode(reader),
+                        reader.getVarint(),
+                        reader.getVarint(),
+                        reader.getVarint(),
+                        reader.getVarint()))));
+        register(
                 22,
                 Shrink.class,
-                (out, c) -> out.putList(c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.epoch())),
-                in -> new Shrink(in.getList(from -> new Shrink.Step(from.getVar(), node(from), from.getVar()))));
-        form(
+                (out, c) ->
+                        out.putList(c.steps(), (writer, s) -> writeStep(writer, s.incarnation(), s.node(), s.epoch())),
+                in -> new Shrink(in.getList(
+                        reader -> new Shrink.Step(reader.getVarint(), readNode(reader), reader.getVarint()))));
+        register(
                 23,
                 Move.class,
-                (out, c) ->
-                        out.putList(c.steps(), (to, s) -> step(to, s.incarnation(), s.to(), s.epoch(), s.version())),
-                in -> new Move(
-                        in.getList(from -> new Move.Step(from.getVar(), node(from), from.getVar(), from.getVar()))));
-        form(
+                (out, c) -> out.putList(
+                        c.steps(), (writer, s) -> writeStep(writer, s.incarnation(), s.to(), s.epoch(), s.version())),
+                in -> new Move(in.getList(reader ->
+                        new Move.Step(reader.getVarint(), readNode(reader), reader.getVarint(), reader.getVarint()))));
+        register(
                 24,
                 MergeDone.class,
-                (out, c) ->
-                        out.putList(c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.epoch(), s.version())),
-                in -> new MergeDone(in.getList(
-                        from -> new MergeDone.Step(from.getVar(), node(from), from.getVar(), from.getVar()))));
+                (out, c) -> out.putList(
+                        c.steps(), (writer, s) -> writeStep(writer, s.incarnation(), s.node(), s.epoch(), s.version())),
+                in -> new MergeDone(in.getList(reader -> new MergeDone.Step(
+                        reader.getVarint(), readNode(reader), reader.getVarint(), reader.getVarint()))));
     }
 
-    private static void evictions() {
-        form(
+    private static void registerEvictionCommands() {
+        register(
                 40,
                 ClusterCommand.Evict.class,
                 (out, c) -> {
-                    nodeBoot(out, c.node(), c.boot());
+                    writeNodeAndBoot(out, c.node(), c.boot());
                     out.putText(c.leader().value());
                 },
-                in -> new ClusterCommand.Evict(node(in), in.getVar(), node(in)));
-        form(
+                in -> new ClusterCommand.Evict(readNode(in), in.getVarint(), readNode(in)));
+        register(
                 41,
                 ClusterCommand.TakeOver.class,
-                (out, c) -> nodeBoot(out, c.node(), c.boot()),
-                in -> new ClusterCommand.TakeOver(node(in), in.getVar()));
+                (out, c) -> writeNodeAndBoot(out, c.node(), c.boot()),
+                in -> new ClusterCommand.TakeOver(readNode(in), in.getVarint()));
     }
 
-    private static void placement() {
-        form(
+    private static void registerPlacementCommands() {
+        register(
                 25,
                 AddReplica.class,
-                (out, c) -> out.putList(c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.version())),
-                in -> new AddReplica(
-                        in.getList(from -> new AddReplica.Step(from.getVar(), node(from), from.getVar()))));
-        form(
+                (out, c) -> out.putList(
+                        c.steps(), (writer, s) -> writeStep(writer, s.incarnation(), s.node(), s.version())),
+                in -> new AddReplica(in.getList(
+                        reader -> new AddReplica.Step(reader.getVarint(), readNode(reader), reader.getVarint()))));
+        register(
                 26,
                 RemoveReplica.class,
-                (out, c) -> out.putList(c.steps(), (to, s) -> {
-                    step(to, s.incarnation(), s.node(), s.version());
-                    to.putFlag(s.isForced());
+                (out, c) -> out.putList(c.steps(), (writer, s) -> {
+                    writeStep(writer, s.incarnation(), s.node(), s.version());
+                    writer.putFlag(s.isForced());
                 }),
-                in -> new RemoveReplica(in.getList(
-                        from -> new RemoveReplica.Step(from.getVar(), node(from), from.getVar(), from.getFlag()))));
-        form(
+                in -> new RemoveReplica(in.getList(reader -> new RemoveReplica.Step(
+                        reader.getVarint(), readNode(reader), reader.getVarint(), reader.getFlag()))));
+        register(
                 27,
                 Delete.class,
-                (out, c) -> out.putList(c.incarnations(), RecordWriter::putVar),
-                in -> new Delete(in.getList(RecordReader::getVar)));
-        form(28, ForceLeader.class, (out, c) -> out.putVar(c.incarnation()), in -> new ForceLeader(in.getVar()));
-        form(
+                (out, c) -> out.putList(c.incarnations(), RecordWriter::putVarint),
+                in -> new Delete(in.getList(RecordReader::getVarint)));
+        register(
+                28,
+                ForceLeader.class,
+                (out, c) -> out.putVarint(c.incarnation()),
+                in -> new ForceLeader(in.getVarint()));
+        register(
                 29,
                 Expire.class,
-                (out, c) -> out.putList(c.steps(), (to, s) -> numbers(to, s.incarnation(), s.epoch())),
-                in -> new Expire(in.getList(from -> new Expire.Step(from.getVar(), from.getVar()))));
-        form(
+                (out, c) -> out.putList(c.steps(), (writer, s) -> writeNumbers(writer, s.incarnation(), s.epoch())),
+                in -> new Expire(in.getList(reader -> new Expire.Step(reader.getVarint(), reader.getVarint()))));
+        register(
                 30,
                 Rebuild.class,
                 (out, c) -> out.putList(
-                        c.steps(), (to, s) -> step(to, s.incarnation(), s.node(), s.epoch(), s.generation())),
-                in -> new Rebuild(
-                        in.getList(from -> new Rebuild.Step(from.getVar(), node(from), from.getVar(), from.getVar()))));
+                        c.steps(),
+                        (writer, s) -> writeStep(writer, s.incarnation(), s.node(), s.epoch(), s.generation())),
+                in -> new Rebuild(in.getList(reader -> new Rebuild.Step(
+                        reader.getVarint(), readNode(reader), reader.getVarint(), reader.getVarint()))));
     }
 
-    private static void writeUp(RecordWriter out, NodeUp command) {
+    private static void writeNodeUp(RecordWriter out, NodeUp command) {
         out.putText(command.node().value());
-        out.putVar(command.boot());
+        out.putVarint(command.boot());
         SnapshotCodec.writeUuid(out, command.storeId());
         out.putFlag(command.role() == NodeRole.WITNESS);
-        out.putList(command.damaged().stream().sorted().toList(), RecordWriter::putVar);
+        out.putList(command.corruptQueues().stream().sorted().toList(), RecordWriter::putVarint);
     }
 
-    private static NodeUp up(RecordReader in) {
+    private static NodeUp readNodeUp(RecordReader in) {
         return new NodeUp(
-                node(in),
-                in.getVar(),
-                SnapshotCodec.uuid(in),
+                readNode(in),
+                in.getVarint(),
+                SnapshotCodec.readUuid(in),
                 NodeRole.ofFlag(in.getFlag()),
-                new LinkedHashSet<>(in.getList(RecordReader::getVar)));
+                new LinkedHashSet<>(in.getList(RecordReader::getVarint)));
     }
 
-    private static Declare declare(RecordReader in) {
+    private static Declare readDeclare(RecordReader in) {
         if (ChangeCodec.read(in) instanceof DefinitionChange.DeclareQueue change) {
-            return new Declare(change, in.getList(CommandCodec::node));
+            return new Declare(change, in.getList(CommandCodec::readNode));
         }
         throw new CodecException("a declaration of something else than a queue");
     }
 
-    private static void nodeBoot(RecordWriter out, NodeName node, long boot) {
+    private static void writeNodeAndBoot(RecordWriter out, NodeName node, long boot) {
         out.putText(node.value());
-        out.putVar(boot);
+        out.putVarint(boot);
     }
 
-    private static void step(RecordWriter out, long incarnation, NodeName node, long... rest) {
-        out.putVar(incarnation);
+    private static void writeStep(RecordWriter out, long incarnation, NodeName node, long... rest) {
+        out.putVarint(incarnation);
         out.putText(node.value());
-        numbers(out, rest);
+        writeNumbers(out, rest);
     }
 
-    private static void numbers(RecordWriter out, long... numbers) {
+    private static void writeNumbers(RecordWriter out, long... numbers) {
         for (long each : numbers) {
-            out.putVar(each);
+            out.putVarint(each);
         }
     }
 
-    private static NodeName node(RecordReader in) {
+    private static NodeName readNode(RecordReader in) {
         return new NodeName(in.getText());
     }
 }

@@ -45,20 +45,22 @@ import java.util.function.ToLongFunction;
  * {@link PlacementEdit} has the effects on one queue.
  */
 final class CommandRules {
-    private static final int GENERATION_MAX = 0x7fff;
+    private static final int MAX_GENERATION = 0x7fff;
 
     private static final Map<Class<? extends ClusterCommand>, Rule<? extends ClusterCommand>> RULES = Map.ofEntries(
-            rule(OfFormatOne.class, (edit, c) -> V1MetadataRules.apply(edit, c.command(), old -> apply(edit, old))),
+            rule(
+                    OfFormatOne.class,
+                    (edit, c) -> V1MetadataRules.apply(edit, c.command(), v1Command -> apply(edit, v1Command))),
             rule(Define.class, CommandRules::define),
             rule(Declare.class, CommandRules::declare),
-            rule(Form.class, CommandRules::form),
-            rule(NodeUp.class, (edit, c) -> NodeRules.up(edit, c, Map.of())),
-            rule(ClusterCommand.NodeBack.class, (edit, c) -> NodeRules.up(edit, c.up(), c.replicas())),
-            rule(NodeDown.class, (edit, c) -> NodeRules.down(edit, c.node(), c.boot(), Cause.FAILURE)),
-            rule(NodeLeaving.class, (edit, c) -> NodeRules.down(edit, c.node(), c.boot(), Cause.STOP)),
+            rule(Form.class, CommandRules::formCluster),
+            rule(NodeUp.class, (edit, c) -> NodeRules.applyNodeUp(edit, c, Map.of())),
+            rule(ClusterCommand.NodeBack.class, (edit, c) -> NodeRules.applyNodeUp(edit, c.up(), c.replicas())),
+            rule(NodeDown.class, (edit, c) -> NodeRules.applyNodeDown(edit, c.node(), c.boot(), Cause.FAILURE)),
+            rule(NodeLeaving.class, (edit, c) -> NodeRules.applyNodeDown(edit, c.node(), c.boot(), Cause.STOP)),
             rule(ClusterCommand.DeleteTransientExchanges.class, NodeRules::deleteTransientExchanges),
             rule(SetDraining.class, NodeRules::setDraining),
-            rule(ForgetNode.class, NodeRules::forget),
+            rule(ForgetNode.class, NodeRules::forgetNode),
             rule(LeaveCluster.class, NodeRules::leave),
             rule(RenameNode.class, NodeRules::rename),
             rule(PutAddress.class, NodeRules::putAddress),
@@ -109,11 +111,11 @@ final class CommandRules {
         if (command.change() instanceof DefinitionChange.DeclareQueue declare) {
             return declare(edit, new Declare(declare, List.of()));
         }
-        if (command.change() instanceof DefinitionChange.SetReplication set) {
-            return EpochRanges.set(edit, set);
+        if (command.change() instanceof DefinitionChange.SetReplication setReplication) {
+            return EpochRanges.setReplication(edit, setReplication);
         }
-        edit.deletesOnPurpose = true;
-        return edit.define(command.change());
+        edit.isDeliberateDeletion = true;
+        return edit.applyDefinitionChange(command.change());
     }
 
     private static Outcome declare(ClusterEdit edit, Declare command) {
@@ -122,27 +124,27 @@ final class CommandRules {
             return applied.outcome();
         }
         QueueOwner owner = command.change().owner();
-        if (owner != null && !isThere(edit, owner)) {
+        if (owner != null && !isOwnerLive(edit, owner)) {
             return stale("the node of the owning connection restarted");
         }
         List<NodeName> nodes = command.replicas().stream()
                 .distinct()
-                .filter(each -> canHoldQueues(edit, each))
+                .filter(node -> canHoldQueues(edit, node))
                 .toList();
         if (nodes.isEmpty()) {
             return Outcome.refused(RefusalKind.UNAVAILABLE, "no node can hold the queue now");
         }
         edit.accept(applied);
-        long first = edit.next(0);
+        long initialVersion = edit.nextAbove(0);
         List<Replica> replicas = nodes.stream()
-                .map(node -> new Replica(node, edit.newReplica(), 0, true, true, false))
+                .map(node -> new Replica(node, edit.nextReplicaGeneration(), 0, true, true, false))
                 .toList();
         edit.put(new QueuePlacement(
                 command.change().queue().name(),
                 edit.incarnation(),
-                EpochRanges.first(edit, command.change().queue().name().vhost()),
+                EpochRanges.firstEpoch(edit, command.change().queue().name().vhost()),
                 nodes.get(0),
-                first,
+                initialVersion,
                 true,
                 0,
                 false,
@@ -150,7 +152,7 @@ final class CommandRules {
         return applied.outcome();
     }
 
-    private static boolean isThere(ClusterEdit edit, QueueOwner owner) {
+    private static boolean isOwnerLive(ClusterEdit edit, QueueOwner owner) {
         ClusterNode node = edit.nodes.get(owner.node());
         return node != null && node.isLive() && node.boot() == owner.boot();
     }
@@ -160,17 +162,17 @@ final class CommandRules {
         return node != null && node.canHoldQueues();
     }
 
-    private static Outcome form(ClusterEdit edit, Form command) {
+    private static Outcome formCluster(ClusterEdit edit, Form command) {
         if (edit.isFormed) {
             return Outcome.UNCHANGED;
         }
-        command.changes().forEach(edit::define);
+        command.changes().forEach(edit::applyDefinitionChange);
         edit.isFormed = true;
         return Outcome.CREATED;
     }
 
     private static Outcome open(ClusterEdit edit, Open command) {
-        return each(
+        return applySteps(
                 edit,
                 command.steps(),
                 Open.Step::incarnation,
@@ -180,7 +182,7 @@ final class CommandRules {
     }
 
     private static Outcome join(ClusterEdit edit, Join command) {
-        return each(
+        return applySteps(
                 edit,
                 command.steps(),
                 Join.Step::incarnation,
@@ -202,7 +204,7 @@ final class CommandRules {
     }
 
     private static Outcome shrink(ClusterEdit edit, Shrink command) {
-        return each(
+        return applySteps(
                 edit,
                 command.steps(),
                 Shrink.Step::incarnation,
@@ -210,11 +212,11 @@ final class CommandRules {
                         && placement.leader() != null
                         && !placement.isLedBy(step.node())
                         && placement.isInSync(step.node()),
-                (placement, step) -> placement.leave(step.node()));
+                (placement, step) -> placement.leaveInSyncSet(step.node()));
     }
 
     private static Outcome move(ClusterEdit edit, Move command) {
-        return each(
+        return applySteps(
                 edit,
                 command.steps(),
                 Move.Step::incarnation,
@@ -224,23 +226,23 @@ final class CommandRules {
                         && !placement.isLedBy(step.to())
                         && placement.isInSync(step.to())
                         && edit.isLive(step.to()),
-                (placement, step) -> placement.move(step.to()));
+                (placement, step) -> placement.moveLeader(step.to()));
     }
 
     private static Outcome mergeDone(ClusterEdit edit, MergeDone command) {
-        return each(
+        return applySteps(
                 edit,
                 command.steps(),
                 MergeDone.Step::incarnation,
                 (placement, step) -> placement.epoch() == step.epoch()
                         && placement.version() == step.version()
                         && placement.isAbandoned(step.node()),
-                (placement, step) -> placement.merged(step.node()));
+                (placement, step) -> placement.markMerged(step.node()));
     }
 
     private static Outcome rebuild(ClusterEdit edit, Rebuild command) {
-        List<QueueName> lost = new ArrayList<>();
-        Outcome outcome = each(
+        List<QueueName> lostQueues = new ArrayList<>();
+        Outcome outcome = applySteps(
                 edit,
                 command.steps(),
                 Rebuild.Step::incarnation,
@@ -257,28 +259,28 @@ final class CommandRules {
                 (placement, step) -> {
                     placement.rebuild(step.node());
                     if (placement.isLost()) {
-                        lost.add(placement.queue());
+                        lostQueues.add(placement.queue());
                     }
                 });
-        if (!lost.isEmpty()) {
-            edit.define(new DefinitionChange.DeleteLost(lost, List.of()));
+        if (!lostQueues.isEmpty()) {
+            edit.applyDefinitionChange(new DefinitionChange.DeleteLost(lostQueues, List.of()));
         }
         return outcome;
     }
 
     private static Outcome addReplica(ClusterEdit edit, AddReplica command) {
-        return each(
+        return applySteps(
                 edit,
                 command.steps(),
                 AddReplica.Step::incarnation,
                 (placement, step) -> placement.version() == step.version()
                         && placement.replica(step.node()) == null
                         && canHoldQueues(edit, step.node()),
-                (placement, step) -> placement.add(step.node()));
+                (placement, step) -> placement.addReplica(step.node()));
     }
 
     private static Outcome removeReplica(ClusterEdit edit, RemoveReplica command) {
-        return each(
+        return applySteps(
                 edit,
                 command.steps(),
                 RemoveReplica.Step::incarnation,
@@ -287,7 +289,7 @@ final class CommandRules {
                         && placement.replica(step.node()) != null
                         && !placement.isLedBy(step.node())
                         && (step.isForced() || placement.abandoned().isEmpty()),
-                (placement, step) -> placement.remove(step.node()));
+                (placement, step) -> placement.removeReplica(step.node()));
     }
 
     private static Outcome delete(ClusterEdit edit, Delete command) {
@@ -298,10 +300,10 @@ final class CommandRules {
                 queues.add(placement.queue());
             }
         }
-        edit.deletesOnPurpose = true;
+        edit.isDeliberateDeletion = true;
         return queues.isEmpty()
                 ? stale("no such queue any more")
-                : edit.define(new DefinitionChange.DeleteLost(queues, List.of()));
+                : edit.applyDefinitionChange(new DefinitionChange.DeleteLost(queues, List.of()));
     }
 
     /** A leader that was replaced does not know whether the queue has been used since, so its request is stale. */
@@ -313,10 +315,10 @@ final class CommandRules {
                 queues.add(placement.queue());
             }
         }
-        edit.deletesOnPurpose = true;
+        edit.isDeliberateDeletion = true;
         return queues.isEmpty()
                 ? stale("no such queue or leadership any more")
-                : edit.define(new DefinitionChange.DeleteLost(queues, List.of()));
+                : edit.applyDefinitionChange(new DefinitionChange.DeleteLost(queues, List.of()));
     }
 
     private static Outcome forceLeader(ClusterEdit edit, ForceLeader command) {
@@ -329,41 +331,43 @@ final class CommandRules {
                     RefusalKind.PRECONDITION_FAILED,
                     "queue " + placement.queue() + " is led by " + placement.leader() + "; nothing to force");
         }
-        PlacementEdit queue = new PlacementEdit(edit, placement);
-        if (!queue.force()) {
+        PlacementEdit placementEdit = new PlacementEdit(edit, placement);
+        if (!placementEdit.forceUncleanPromotion()) {
             return Outcome.refused(
                     RefusalKind.UNAVAILABLE, "no node that holds queue " + placement.queue() + " is running");
         }
-        queue.finish();
+        placementEdit.finish();
         return Outcome.UPDATED;
     }
 
     private static Outcome raiseGeneration(ClusterEdit edit, RaiseGeneration command) {
-        if (command.generation() <= edit.generation || command.generation() > GENERATION_MAX) {
+        if (command.generation() <= edit.generation || command.generation() > MAX_GENERATION) {
             return stale("the generation is " + edit.generation);
         }
         edit.generation = command.generation();
-        EpochRanges.skipLost(edit);
+        EpochRanges.skipLostEpochs(edit);
         return Outcome.UPDATED;
     }
 
     /** Applies the steps of a command in order. Each step sees the result of the earlier ones. */
-    private static <S> Outcome each(
+    private static <S> Outcome applySteps(
             ClusterEdit edit,
             List<S> steps,
             ToLongFunction<S> incarnation,
-            BiPredicate<QueuePlacement, S> fits,
+            BiPredicate<QueuePlacement, S> precondition,
             BiConsumer<PlacementEdit, S> effect) {
-        int done = 0;
+        int appliedCount = 0;
         for (S step : steps) {
             QueuePlacement placement = edit.placement(incarnation.applyAsLong(step));
-            if (placement != null && fits.test(placement, step)) {
-                PlacementEdit queue = new PlacementEdit(edit, placement);
-                effect.accept(queue, step);
-                queue.finish();
-                done++;
+            if (placement != null && precondition.test(placement, step)) {
+                PlacementEdit placementEdit = new PlacementEdit(edit, placement);
+                effect.accept(placementEdit, step);
+                placementEdit.finish();
+                appliedCount++;
             }
         }
-        return done == 0 ? stale("the queue is no longer in the state that the command was made for") : Outcome.UPDATED;
+        return appliedCount == 0
+                ? stale("the queue is no longer in the state that the command was made for")
+                : Outcome.UPDATED;
     }
 }

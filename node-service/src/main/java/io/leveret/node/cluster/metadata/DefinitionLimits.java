@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DefinitionLimits implements MetadataListener {
     /** Policies, operator policies and parameters of a vhost, and global parameters, each. A new queue is matched with every policy. */
-    static final int SETTINGS_MAX = 10_000;
+    static final int MAX_SETTINGS = 10_000;
 
     /** A larger policy or parameter is rare, so all others of its vhost can be summed up for it. */
-    private static final int USUAL_SETTING_BYTES = 4 << 10;
+    private static final int LARGE_SETTING_THRESHOLD_BYTES = 4 << 10;
 
     // Rounded up from the table in BENCHMARKS.md, without names and arguments.
     private static final int VHOST_BYTES = 1_000;
@@ -58,50 +58,55 @@ public final class DefinitionLimits implements MetadataListener {
     }
 
     /** Lets definitions take only the heap that clients of this size leave. */
-    public void shareHeapWith(LongSupplier clients) {
-        clientBytes = clients;
+    public void shareHeapWith(LongSupplier clientUsage) {
+        clientBytes = clientUsage;
     }
 
     @Override
-    public void changed(ClusterDelta delta, ClusterImage image) {
+    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         if (delta.isReload()) {
-            topologyBytes.set(
-                    sum(image.definitions().vhosts().keySet(), vhost -> topology(image.definitions(), vhost)));
+            topologyBytes.set(sum(
+                    image.definitions().vhosts().keySet(), vhost -> estimateTopologyBytes(image.definitions(), vhost)));
             return;
         }
         DefinitionsDelta change = delta.definitions();
-        topologyBytes.addAndGet(topology(change.exchangesDeclared(), change.queuesDeclared(), change.bindingsAdded())
-                - topology(change.exchangesDeleted(), change.queuesDeleted(), change.bindingsRemoved()));
+        topologyBytes.addAndGet(estimateTopologyBytes(
+                        change.exchangesDeclared(), change.queuesDeclared(), change.bindingsAdded())
+                - estimateTopologyBytes(change.exchangesDeleted(), change.queuesDeleted(), change.bindingsRemoved()));
     }
 
     /** Proposes the change if it keeps to the limits, and refuses it otherwise. */
     public CompletionStage<Outcome> admit(
             DefinitionChange change, ClusterImage image, Supplier<CompletionStage<Outcome>> proposal) {
-        long more = growth(change);
-        String fault = more == 0 ? settingFault(change, image.definitions()) : heapFault(more, change, image);
-        if (fault != null) {
-            return CompletableFuture.completedFuture(Outcome.refused(Outcome.RefusalKind.PRECONDITION_FAILED, fault));
+        long addedBytes = estimateAddedBytes(change);
+        String violation = addedBytes == 0
+                ? checkSettingLimits(change, image.definitions())
+                : checkHeapLimit(addedBytes, change, image);
+        if (violation != null) {
+            return CompletableFuture.completedFuture(
+                    Outcome.refused(Outcome.RefusalKind.PRECONDITION_FAILED, violation));
         }
         CompletionStage<Outcome> outcome = proposal.get();
-        proposedBytes.addAndGet(more);
-        return outcome.whenComplete((result, unknown) -> proposedBytes.addAndGet(-more));
+        proposedBytes.addAndGet(addedBytes);
+        return outcome.whenComplete((result, failure) -> proposedBytes.addAndGet(-addedBytes));
     }
 
     /** The estimated heap of the definitions on this node. */
-    public long used(ClusterImage image) {
+    public long usedBytes(ClusterImage image) {
         return topologyBytes.get()
                 + (long) REPLICA_BYTES * image.load(self).replicas()
                 + (long) USER_BYTES * image.definitions().users().size()
                 + (long) VHOST_BYTES * image.definitions().vhosts().size();
     }
 
-    private @Nullable String heapFault(long more, DefinitionChange change, ClusterImage image) {
-        long most = HeapBudget.DEFINITIONS.beside(clientBytes.getAsLong(), heapBytes);
-        String part =
-                most < HeapBudget.DEFINITIONS.of(heapBytes) ? "the heap that its clients leave" : "half of its heap";
-        return used(image) + proposedBytes.get() + more > most && isNew(change, image.definitions())
+    private @Nullable String checkHeapLimit(long addedBytes, DefinitionChange change, ClusterImage image) {
+        long limit = HeapBudget.DEFINITIONS.limitGivenUsage(clientBytes.getAsLong(), heapBytes);
+        String limitDescription = limit < HeapBudget.DEFINITIONS.bytesFor(heapBytes)
+                ? "the heap that its clients leave"
+                : "half of its heap";
+        return usedBytes(image) + proposedBytes.get() + addedBytes > limit && isNew(change, image.definitions())
                 ? "the queues, exchanges, bindings, users and vhosts on node " + self + " have reached their limit of "
-                        + (most >> 20) + " MiB, " + part + ". Delete some, or raise -Xmx"
+                        + (limit >> 20) + " MiB, " + limitDescription + ". Delete some, or raise -Xmx"
                 : null;
     }
 
@@ -109,75 +114,85 @@ public final class DefinitionLimits implements MetadataListener {
         return change.applyTo(image).outcome().kind() == Outcome.Kind.CREATED;
     }
 
-    private static boolean isChange(DefinitionChange change, DefinitionsImage image) {
+    private static boolean hasEffect(DefinitionChange change, DefinitionsImage image) {
         return change.applyTo(image).outcome().kind() != Outcome.Kind.UNCHANGED;
     }
 
-    private @Nullable String settingFault(DefinitionChange change, DefinitionsImage image) {
+    private @Nullable String checkSettingLimits(DefinitionChange change, DefinitionsImage image) {
         if (change instanceof DefinitionChange.PutPolicy put) {
-            Collection<PolicyDefinition> others =
+            Collection<PolicyDefinition> existing =
                     image.policies(put.policy().vhost()).values();
-            return fault("policies", change, image, put.policy(), others, DefinitionLimits::bytes);
+            return checkCountAndSize(
+                    "policies", change, image, put.policy(), existing, DefinitionLimits::estimateBytes);
         }
         if (change instanceof DefinitionChange.PutOperatorPolicy put) {
-            Collection<PolicyDefinition> others =
+            Collection<PolicyDefinition> existing =
                     image.operatorPolicies(put.policy().vhost()).values();
-            return fault("operator policies", change, image, put.policy(), others, DefinitionLimits::bytes);
+            return checkCountAndSize(
+                    "operator policies", change, image, put.policy(), existing, DefinitionLimits::estimateBytes);
         }
         if (change instanceof DefinitionChange.PutParameter put) {
-            Collection<ParameterDefinition> others =
+            Collection<ParameterDefinition> existing =
                     image.parameters(put.parameter().vhost());
-            return fault("parameters", change, image, put.parameter(), others, each -> HeapEstimate.of(each.value()));
+            return checkCountAndSize(
+                    "parameters",
+                    change,
+                    image,
+                    put.parameter(),
+                    existing,
+                    parameter -> HeapEstimate.of(parameter.value()));
         }
         if (change instanceof DefinitionChange.PutGlobalParameter put) {
-            Collection<Object> others = image.globalParameters().values();
-            return fault("global parameters", change, image, put.value(), others, HeapEstimate::of);
+            Collection<Object> existing = image.globalParameters().values();
+            return checkCountAndSize("global parameters", change, image, put.value(), existing, HeapEstimate::of);
         }
         if (change instanceof DefinitionChange.PutPermission put) {
-            return permissionsFault(change, image, put.permission().vhost());
+            return checkPermissionLimit(change, image, put.permission().vhost());
         }
         if (change instanceof DefinitionChange.PutTopicPermission put) {
-            return permissionsFault(change, image, put.permission().vhost());
+            return checkPermissionLimit(change, image, put.permission().vhost());
         }
         return null;
     }
 
-    private @Nullable String permissionsFault(DefinitionChange change, DefinitionsImage image, VhostName vhost) {
-        long most = HeapBudget.SETTINGS.of(heapBytes) / PERMISSION_BYTES;
-        return image.permissions(vhost).size() + image.topicPermissions(vhost).size() >= most && isNew(change, image)
-                ? "the vhost has reached the limit of " + most + " permissions and topic permissions on node " + self
+    private @Nullable String checkPermissionLimit(DefinitionChange change, DefinitionsImage image, VhostName vhost) {
+        long limit = HeapBudget.SETTINGS.bytesFor(heapBytes) / PERMISSION_BYTES;
+        return image.permissions(vhost).size() + image.topicPermissions(vhost).size() >= limit && isNew(change, image)
+                ? "the vhost has reached the limit of " + limit + " permissions and topic permissions on node " + self
                         + ". Delete some, or raise -Xmx"
                 : null;
     }
 
-    private <T> @Nullable String fault(
+    private <T> @Nullable String checkCountAndSize(
             String kind,
             DefinitionChange change,
             DefinitionsImage image,
             T setting,
-            Collection<T> others,
-            ToLongFunction<T> bytes) {
-        if (others.size() >= SETTINGS_MAX && isNew(change, image)) {
-            return "the limit of " + SETTINGS_MAX + " " + kind + " is reached. Delete some";
+            Collection<T> existing,
+            ToLongFunction<T> sizeFunction) {
+        if (existing.size() >= MAX_SETTINGS && isNew(change, image)) {
+            return "the limit of " + MAX_SETTINGS + " " + kind + " is reached. Delete some";
         }
-        long own = bytes.applyAsLong(setting);
-        long bytesMax = HeapBudget.SETTINGS.of(heapBytes);
-        return own > USUAL_SETTING_BYTES && own + sum(others, bytes) > bytesMax && isChange(change, image)
-                ? "the " + kind + " would take more than " + (bytesMax >> 20) + " MiB, a sixteenth of the heap of node "
+        long settingBytes = sizeFunction.applyAsLong(setting);
+        long maxBytes = HeapBudget.SETTINGS.bytesFor(heapBytes);
+        return settingBytes > LARGE_SETTING_THRESHOLD_BYTES
+                        && settingBytes + sum(existing, sizeFunction) > maxBytes
+                        && hasEffect(change, image)
+                ? "the " + kind + " would take more than " + (maxBytes >> 20) + " MiB, a sixteenth of the heap of node "
                         + self + ". Delete large ones, or raise -Xmx"
                 : null;
     }
 
-    /** What the change adds to {@link #used} at most, if its object is new. */
-    private static long growth(DefinitionChange change) {
+    /** What the change adds to {@link #usedBytes} at most, if its object is new. */
+    private static long estimateAddedBytes(DefinitionChange change) {
         if (change instanceof DefinitionChange.DeclareQueue declare) {
-            return bytes(declare.queue()) + REPLICA_BYTES;
+            return estimateBytes(declare.queue()) + REPLICA_BYTES;
         }
         if (change instanceof DefinitionChange.DeclareExchange declare) {
-            return bytes(declare.exchange());
+            return estimateBytes(declare.exchange());
         }
         if (change instanceof DefinitionChange.Bind bind) {
-            return bytes(bind.binding());
+            return estimateBytes(bind.binding());
         }
         if (change instanceof DefinitionChange.PutUser) {
             return USER_BYTES;
@@ -185,34 +200,37 @@ public final class DefinitionLimits implements MetadataListener {
         return change instanceof DefinitionChange.PutVhost ? VHOST_BYTES : 0;
     }
 
-    private static long topology(DefinitionsImage image, VhostName vhost) {
+    private static long estimateTopologyBytes(DefinitionsImage image, VhostName vhost) {
         Collection<ExchangeDefinition> exchanges = image.exchanges(vhost).values();
-        return sum(exchanges, each -> bytes(each) + sum(image.bindingsFrom(each.name()), DefinitionLimits::bytes))
-                + sum(image.allQueues(vhost).values(), DefinitionLimits::bytes);
+        return sum(
+                        exchanges,
+                        exchange -> estimateBytes(exchange)
+                                + sum(image.bindingsFrom(exchange.name()), DefinitionLimits::estimateBytes))
+                + sum(image.allQueues(vhost).values(), DefinitionLimits::estimateBytes);
     }
 
-    private static long topology(
+    private static long estimateTopologyBytes(
             Collection<ExchangeDefinition> exchanges,
             Collection<QueueDefinition> queues,
             Collection<BindingDefinition> bindings) {
-        return sum(exchanges, DefinitionLimits::bytes)
-                + sum(queues, DefinitionLimits::bytes)
-                + sum(bindings, DefinitionLimits::bytes);
+        return sum(exchanges, DefinitionLimits::estimateBytes)
+                + sum(queues, DefinitionLimits::estimateBytes)
+                + sum(bindings, DefinitionLimits::estimateBytes);
     }
 
-    private static <T> long sum(Collection<T> all, ToLongFunction<T> bytes) {
-        return all.isEmpty() ? 0 : all.stream().mapToLong(bytes).sum();
+    private static <T> long sum(Collection<T> items, ToLongFunction<T> sizeFunction) {
+        return items.isEmpty() ? 0 : items.stream().mapToLong(sizeFunction).sum();
     }
 
-    private static long bytes(ExchangeDefinition exchange) {
+    private static long estimateBytes(ExchangeDefinition exchange) {
         return EXCHANGE_BYTES + HeapEstimate.of(exchange.name().value()) + HeapEstimate.of(exchange.arguments());
     }
 
-    private static long bytes(QueueDefinition queue) {
+    private static long estimateBytes(QueueDefinition queue) {
         return QUEUE_BYTES + HeapEstimate.of(queue.name().value()) + HeapEstimate.of(queue.arguments());
     }
 
-    private static long bytes(BindingDefinition binding) {
+    private static long estimateBytes(BindingDefinition binding) {
         return BINDING_BYTES
                 + HeapEstimate.of(binding.source().value())
                 + HeapEstimate.of(binding.destination().name())
@@ -220,7 +238,7 @@ public final class DefinitionLimits implements MetadataListener {
                 + HeapEstimate.of(binding.arguments());
     }
 
-    private static long bytes(PolicyDefinition policy) {
+    private static long estimateBytes(PolicyDefinition policy) {
         return HeapEstimate.of(policy.pattern()) + HeapEstimate.of(policy.definition());
     }
 }

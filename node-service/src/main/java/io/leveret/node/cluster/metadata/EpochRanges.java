@@ -11,13 +11,13 @@ import io.leveret.node.broker.definitions.VhostReplicationState;
  * passive vhost lies far above that of the active one. Pure.
  */
 public final class EpochRanges {
-    private static final long COUNTER = (1L << ClusterEdit.GENERATION_SHIFT) - 1;
+    private static final long COUNTER_MASK = (1L << ClusterEdit.GENERATION_SHIFT) - 1;
 
     /** Leaves room for 65,000 changes of role. */
-    private static final long GAP = 1L << 32;
+    private static final long BASE_GAP = 1L << 32;
 
     /** More than a forced start can lose of the log. */
-    private static final long FORCED_STEP = 1L << 28;
+    private static final long FORCED_BOOT_STEP = 1L << 28;
 
     private EpochRanges() {}
 
@@ -27,49 +27,50 @@ public final class EpochRanges {
     }
 
     /** The base that a passive vhost needs: its present one if that is high enough. */
-    public static long above(ClusterImage image, VhostName vhost, long activeBase, long activeIndex) {
-        long own = base(image, vhost);
-        long active = (activeBase & COUNTER) + activeIndex;
-        long generation = Math.max(own, activeBase) & ~COUNTER;
-        return generation == (own & ~COUNTER) && (own & COUNTER) > active + GAP / 4
-                ? own
-                : generation + Math.max((own & COUNTER) + image.index(), active) + GAP;
+    public static long requiredPassiveBase(ClusterImage image, VhostName vhost, long activeBase, long activeIndex) {
+        long localBase = base(image, vhost);
+        long activeCounter = (activeBase & COUNTER_MASK) + activeIndex;
+        long generation = Math.max(localBase, activeBase) & ~COUNTER_MASK;
+        return generation == (localBase & ~COUNTER_MASK) && (localBase & COUNTER_MASK) > activeCounter + BASE_GAP / 4
+                ? localBase
+                : generation + Math.max((localBase & COUNTER_MASK) + image.index(), activeCounter) + BASE_GAP;
     }
 
     private static long withGeneration(long base, int generation) {
-        return Math.max(base & ~COUNTER, (long) generation << ClusterEdit.GENERATION_SHIFT) + (base & COUNTER);
+        return Math.max(base & ~COUNTER_MASK, (long) generation << ClusterEdit.GENERATION_SHIFT)
+                + (base & COUNTER_MASK);
     }
 
     /** The first epoch of a new queue. In a pair it is above all epochs of an earlier queue of that name. */
-    static long first(ClusterEdit edit, VhostName vhost) {
+    static long firstEpoch(ClusterEdit edit, VhostName vhost) {
         VhostReplicationState replication =
                 edit.definitions.internal().replications().get(vhost);
-        return edit.next(replication == null ? 0 : replication.epochBase() + edit.index);
+        return edit.nextAbove(replication == null ? 0 : replication.epochBase() + edit.index);
     }
 
     /** Applies the change, and gives all queues a new epoch if it raises the base. */
-    static Outcome set(ClusterEdit edit, DefinitionChange.SetReplication change) {
-        long before =
+    static Outcome setReplication(ClusterEdit edit, DefinitionChange.SetReplication change) {
+        long previousBase =
                 withGeneration(edit.definitions.replication(change.vhost()).epochBase(), edit.generation);
-        Outcome outcome = edit.define(change);
-        if (!outcome.isRefused() && change.replication().epochBase() > before) {
-            for (QueuePlacement each : edit.image().placements(change.vhost())) {
-                PlacementEdit queue = new PlacementEdit(edit, each);
-                queue.raise(change.replication().epochBase() + edit.index);
-                queue.finish();
+        Outcome outcome = edit.applyDefinitionChange(change);
+        if (!outcome.isRefused() && change.replication().epochBase() > previousBase) {
+            for (QueuePlacement placement : edit.image().placements(change.vhost())) {
+                PlacementEdit placementEdit = new PlacementEdit(edit, placement);
+                placementEdit.raiseEpoch(change.replication().epochBase() + edit.index);
+                placementEdit.finish();
             }
         }
         return outcome;
     }
 
     /** After a forced start. A new generation is not enough, because a base may have a later one from the other cluster. */
-    static void skipLost(ClusterEdit edit) {
+    static void skipLostEpochs(ClusterEdit edit) {
         edit.definitions.internal().replications().forEach((vhost, replication) -> {
-            long base = withGeneration(replication.epochBase(), edit.generation) + FORCED_STEP;
-            set(
+            long base = withGeneration(replication.epochBase(), edit.generation) + FORCED_BOOT_STEP;
+            setReplication(
                     edit,
                     new DefinitionChange.SetReplication(
-                            vhost, replication.withEpochBase(base).revised()));
+                            vhost, replication.withEpochBase(base).nextRevision()));
         });
     }
 }

@@ -21,21 +21,23 @@ public final class EvictionRules {
     private EvictionRules() {}
 
     static Outcome evict(ClusterEdit edit, Evict command) {
-        return each(edit, command.node(), command.boot(), affected(edit, command, isZoneAware(edit.image())));
+        return applyToMatchingQueues(
+                edit, command.node(), command.boot(), affectedQueues(edit, command, isZoneAware(edit.image())));
     }
 
     static Outcome takeOver(ClusterEdit edit, TakeOver command) {
-        return each(edit, command.node(), command.boot(), affected(edit, command, isZoneAware(edit.image())));
+        return applyToMatchingQueues(
+                edit, command.node(), command.boot(), affectedQueues(edit, command, isZoneAware(edit.image())));
     }
 
     /** Whether the command must not be proposed, because the cluster still ignores zones and would leave a queue in one. */
-    public static boolean endangersZones(ClusterImage image, Evict command) {
-        return differsByZones(image, (edit, isZoneAware) -> affected(edit, command, isZoneAware));
+    public static boolean breaksZoneRedundancy(ClusterImage image, Evict command) {
+        return dependsOnZoneAwareness(image, (edit, isZoneAware) -> affectedQueues(edit, command, isZoneAware));
     }
 
-    /** See {@link #endangersZones(ClusterImage, Evict)}. */
-    public static boolean endangersZones(ClusterImage image, TakeOver command) {
-        return differsByZones(image, (edit, isZoneAware) -> affected(edit, command, isZoneAware));
+    /** See {@link #breaksZoneRedundancy(ClusterImage, Evict)}. */
+    public static boolean breaksZoneRedundancy(ClusterImage image, TakeOver command) {
+        return dependsOnZoneAwareness(image, (edit, isZoneAware) -> affectedQueues(edit, command, isZoneAware));
     }
 
     /** Whether one of these nodes is left after the loss of any zone. A node without a zone shares none. */
@@ -44,14 +46,14 @@ public final class EvictionRules {
             return false;
         }
         String zone = image.zone(nodes.get(0));
-        return zone == null || nodes.stream().anyMatch(each -> !zone.equals(image.zone(each)));
+        return zone == null || nodes.stream().anyMatch(node -> !zone.equals(image.zone(node)));
     }
 
     private static boolean isZoneAware(ClusterImage image) {
         return new FeatureFlags(image).isEnabled(Feature.ZONE_AWARE_EVICTION);
     }
 
-    private static boolean differsByZones(
+    private static boolean dependsOnZoneAwareness(
             ClusterImage image, BiFunction<ClusterEdit, Boolean, Predicate<QueuePlacement>> rule) {
         if (isZoneAware(image) || image.zones().isEmpty()) {
             return false;
@@ -62,39 +64,39 @@ public final class EvictionRules {
     }
 
     /** Selects the queues from which the command evicts a mirror. */
-    private static Predicate<QueuePlacement> affected(ClusterEdit edit, Evict command, boolean isZoneAware) {
+    private static Predicate<QueuePlacement> affectedQueues(ClusterEdit edit, Evict command, boolean isZoneAware) {
         ClusterImage image = edit.image();
         return queue -> queue.isLedBy(command.leader())
                 && !queue.isLedBy(command.node())
                 && queue.isInSync(command.node())
-                && queue.inSync().size() > MirroringPolicy.keptByEviction(needed(edit, queue))
-                && (!isZoneAware || keepsZones(image, queue, command.node()));
+                && queue.inSync().size() > MirroringPolicy.keptByEviction(requiredInSync(edit, queue))
+                && (!isZoneAware || preservesZoneRedundancy(image, queue, command.node()));
     }
 
     /**
      * Selects the queues that the command gives a new leader. A queue that confirms with one copy may be left with one copy,
      * or one zone, as by the failover that this anticipates.
      */
-    private static Predicate<QueuePlacement> affected(ClusterEdit edit, TakeOver command, boolean isZoneAware) {
+    private static Predicate<QueuePlacement> affectedQueues(ClusterEdit edit, TakeOver command, boolean isZoneAware) {
         ClusterImage image = edit.image();
         return queue -> {
             if (!queue.isLedBy(command.node())) {
                 return false;
             }
-            int needed = needed(edit, queue);
-            return queue.inSync().size() > needed
-                    && (!isZoneAware || needed < 2 || keepsZones(image, queue, command.node()));
+            int requiredCount = requiredInSync(edit, queue);
+            return queue.inSync().size() > requiredCount
+                    && (!isZoneAware || requiredCount < 2 || preservesZoneRedundancy(image, queue, command.node()));
         };
     }
 
-    private static boolean keepsZones(ClusterImage image, QueuePlacement queue, NodeName leaving) {
+    private static boolean preservesZoneRedundancy(ClusterImage image, QueuePlacement queue, NodeName leavingNode) {
         List<NodeName> remaining = new ArrayList<>(queue.inSync());
-        remaining.remove(leaving);
+        remaining.remove(leavingNode);
         return spansZones(image, remaining) || !spansZones(image, queue.inSync());
     }
 
-    private static int needed(ClusterEdit edit, QueuePlacement queue) {
-        MirroringPolicy policy = edit.mirroring(queue.queue());
+    private static int requiredInSync(ClusterEdit edit, QueuePlacement queue) {
+        MirroringPolicy policy = edit.mirroringPolicy(queue.queue());
         QueueDefinition definition = edit.definitions.queue(queue.queue());
         return policy == null || definition == null
                 ? 1
@@ -102,15 +104,16 @@ public final class EvictionRules {
     }
 
     /** While a queue has a leader, all replicas of its in-sync set are live. */
-    private static Outcome each(ClusterEdit edit, NodeName node, long boot, Predicate<QueuePlacement> fits) {
-        ClusterNode known = edit.nodes.get(node);
+    private static Outcome applyToMatchingQueues(
+            ClusterEdit edit, NodeName node, long boot, Predicate<QueuePlacement> isAffected) {
+        ClusterNode recordedNode = edit.nodes.get(node);
         boolean isChanged = false;
-        if (known != null && known.isLive() && known.boot() == boot) {
+        if (recordedNode != null && recordedNode.isLive() && recordedNode.boot() == boot) {
             for (QueuePlacement placement : edit.placements.values()) {
-                if (fits.test(placement)) {
-                    PlacementEdit queue = new PlacementEdit(edit, placement);
-                    queue.down(node, PlacementEdit.Cause.FAILURE);
-                    queue.finish();
+                if (isAffected.test(placement)) {
+                    PlacementEdit placementEdit = new PlacementEdit(edit, placement);
+                    placementEdit.onNodeDown(node, PlacementEdit.Cause.FAILURE);
+                    placementEdit.finish();
                     isChanged = true;
                 }
             }

@@ -75,17 +75,17 @@ public enum Feature {
     }
 
     /** Those of the flags that come from a later release. */
-    public static List<String> unknown(Collection<String> flags) {
+    public static List<String> unknownFlags(Collection<String> flags) {
         return flags.stream().filter(each -> !flags().contains(each)).toList();
     }
 
     /**
      * Tells an operator why this node keeps away from something.
      *
-     * @param user the cluster or the data that has the flags
+     * @param subject the cluster or the data that has the flags
      */
-    public static String refusal(String user, List<String> unknown) {
-        return user + " uses the feature flags " + unknown + " of a later release of Leveret."
+    public static String unsupportedMessage(String subject, List<String> unknownFlags) {
+        return subject + " uses the feature flags " + unknownFlags + " of a later release of Leveret."
                 + " Run this node with that release: see docs/operating/upgrading.md";
     }
 }

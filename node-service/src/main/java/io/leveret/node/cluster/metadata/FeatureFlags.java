@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record FeatureFlags(ClusterImage image) {
     /** The change that switches a flag on. */
-    public static DefinitionChange enabling(String flag) {
+    public static DefinitionChange changeToEnable(String flag) {
         return new DefinitionChange.SetFeatureFlag(flag, true);
     }
 
@@ -28,15 +28,15 @@ public record FeatureFlags(ClusterImage image) {
     }
 
     /** The flags that are on, sorted; also those that this release does not know. */
-    public List<String> enabled() {
+    public List<String> enabledFlags() {
         return List.copyOf(state().featureFlags());
     }
 
     /** The members that keep a flag off. One that is down counts as it ran last. */
-    public List<NodeName> lacking(Feature feature) {
+    public List<NodeName> nodesLacking(Feature feature) {
         return Stream.concat(image.nodes().keySet().stream(), image.addresses().keySet().stream())
                 .distinct()
-                .filter(each -> announced(each)
+                .filter(node -> announcedRelease(node)
                         .filter(release -> release.features().contains(feature.flag()))
                         .isEmpty())
                 .toList();
@@ -44,23 +44,23 @@ public record FeatureFlags(ClusterImage image) {
 
     /** The version that the node ran last; null when it has not said so. */
     public @Nullable String version(NodeName node) {
-        return announced(node).map(InternalState.Release::version).orElse(null);
+        return announcedRelease(node).map(InternalState.Release::version).orElse(null);
     }
 
     /** What this process should propose now; nothing unless it is the recorded boot of its node. */
-    public List<DefinitionChange> due(NodeName self, long boot, String version, @Nullable String zone) {
-        ClusterNode own = image.node(self);
-        if (own == null || own.boot() != boot) {
+    public List<DefinitionChange> changesToPropose(NodeName self, long boot, String version, @Nullable String zone) {
+        ClusterNode localNode = image.node(self);
+        if (localNode == null || localNode.boot() != boot) {
             return List.of();
         }
         if (!isAnnounced(self, zone)) {
             return List.of(new DefinitionChange.SetRelease(
-                    self.value(), new InternalState.Release(version, boot, Feature.flags(), storable(zone))));
+                    self.value(), new InternalState.Release(version, boot, Feature.flags(), zoneIfSupported(zone))));
         }
         List<DefinitionChange> changes = new ArrayList<>();
-        for (Feature each : Feature.values()) {
-            if (!isEnabled(each) && lacking(each).isEmpty()) {
-                changes.add(enabling(each.flag()));
+        for (Feature feature : Feature.values()) {
+            if (!isEnabled(feature) && nodesLacking(feature).isEmpty()) {
+                changes.add(changeToEnable(feature.flag()));
             }
         }
         for (String each : state().releases().keySet()) {
@@ -73,16 +73,16 @@ public record FeatureFlags(ClusterImage image) {
 
     /** Whether the node's recorded boot has announced all that it may. */
     public boolean isAnnounced(NodeName node, @Nullable String zone) {
-        return announced(node)
-                .filter(release -> Objects.equals(release.zone(), storable(zone)))
+        return announcedRelease(node)
+                .filter(release -> Objects.equals(release.zone(), zoneIfSupported(zone)))
                 .isPresent();
     }
 
-    private @Nullable String storable(@Nullable String zone) {
+    private @Nullable String zoneIfSupported(@Nullable String zone) {
         return isEnabled(Feature.REPLICA_PLACEMENT) ? zone : null;
     }
 
-    private Optional<InternalState.Release> announced(NodeName name) {
+    private Optional<InternalState.Release> announcedRelease(NodeName name) {
         ClusterNode node = image.node(name);
         return Optional.ofNullable(state().releases().get(name.value()))
                 .filter(release -> node != null && release.boot() == node.boot());

@@ -15,7 +15,7 @@ import java.util.Optional;
  * docs/operating/recovery.md, "The force_boot report". Immutable.
  */
 public record ForceBootReport(List<Line> lines) {
-    private static final String FILE = "force-boot-report";
+    private static final String FILE_NAME = "force-boot-report";
     private static final int VERSION = 1;
 
     /** What became of a queue. The file has the ordinals. */
@@ -29,80 +29,81 @@ public record ForceBootReport(List<Line> lines) {
         RESTORED("is back, and this node leads it"),
         ABANDONED("has no place for this node's copy any more, so its messages are set aside");
 
-        private final String words;
+        private final String description;
 
-        QueueOutcome(String words) {
-            this.words = words;
+        QueueOutcome(String description) {
+            this.description = description;
         }
     }
 
     /**
      * One queue.
      *
-     * @param held the messages that this node had on its disk
-     * @param cameBack those of them that it has given to the queue
+     * @param storedMessages the messages that this node had on its disk
+     * @param restoredMessages those of them that it has given to the queue
      */
-    public record Line(MajorityReport.ReplicaRef queue, QueueOutcome fate, long held, long cameBack) {
+    public record Line(
+            MajorityReport.ReplicaRef queue, QueueOutcome outcome, long storedMessages, long restoredMessages) {
         /** No node knows which of its messages were delivered, so each that came back may have been. */
-        public long mayComeTwice() {
-            return cameBack;
+        public long possibleDuplicates() {
+            return restoredMessages;
         }
 
         /** The messages that this node has set aside. */
-        public long abandoned() {
-            return fate == QueueOutcome.ABANDONED ? held : 0;
+        public long setAsideMessages() {
+            return outcome == QueueOutcome.ABANDONED ? storedMessages : 0;
         }
 
         @Override
         public String toString() {
-            return "queue " + queue + " " + fate.words + ". Of " + held + " messages on this node, " + cameBack
-                    + " came back and may come twice, " + abandoned() + " are set aside";
+            return "queue " + queue + " " + outcome.description + ". Of " + storedMessages + " messages on this node, "
+                    + restoredMessages + " came back and may come twice, " + setAsideMessages() + " are set aside";
         }
     }
 
     /** Whether some queue is not merged yet. */
-    public boolean isOpen() {
-        return lines.stream().anyMatch(each -> each.fate() == QueueOutcome.MERGING);
+    public boolean hasPendingMerges() {
+        return lines.stream().anyMatch(line -> line.outcome() == QueueOutcome.MERGING);
     }
 
     /** The last report in a metadata folder. It has no lines if there was none. */
-    public static ForceBootReport read(Path folder) throws IOException {
-        Optional<byte[]> content = new AtomicFile(folder.resolve(FILE)).read();
+    public static ForceBootReport read(Path directory) throws IOException {
+        Optional<byte[]> content = new AtomicFile(directory.resolve(FILE_NAME)).read();
         List<Line> lines = new ArrayList<>();
         try {
             if (content.isPresent()) {
-                RecordReader in = RecordReader.ofSealed(content.get());
+                RecordReader in = RecordReader.ofChecksummed(content.get());
                 int version = in.getByte();
                 if (version != VERSION) {
                     throw CodecException.unknown("version", version);
                 }
-                for (int left = in.getCount(); left > 0; left--) {
+                for (int remaining = in.getCount(); remaining > 0; remaining--) {
                     MajorityReport.ReplicaRef queue = new MajorityReport.ReplicaRef(
-                            in.getShortText(), in.getShortText(), in.getVar(), in.getVar());
-                    lines.add(new Line(queue, in.getConstant(QueueOutcome.values()), in.getVar(), in.getVar()));
+                            in.getShortText(), in.getShortText(), in.getVarint(), in.getVarint());
+                    lines.add(new Line(queue, in.getEnum(QueueOutcome.values()), in.getVarint(), in.getVarint()));
                 }
             }
         } catch (CodecException e) {
-            FormatVersionCheck.refuseIfUnknown(folder.resolve(FILE), e);
-            throw new IOException(folder.resolve(FILE) + " is corrupt. Delete it: it is only a report", e);
+            FormatVersionCheck.throwIfUnknownFormat(directory.resolve(FILE_NAME), e);
+            throw new IOException(directory.resolve(FILE_NAME) + " is corrupt. Delete it: it is only a report", e);
         }
         return new ForceBootReport(List.copyOf(lines));
     }
 
     /** Replaces the report in a metadata folder. */
-    public void write(Path folder) throws IOException {
+    public void write(Path directory) throws IOException {
         RecordWriter out = new RecordWriter();
         out.putByte(VERSION);
-        out.putVar(lines.size());
-        for (Line each : lines) {
-            out.putShortText(each.queue().vhost());
-            out.putShortText(each.queue().name());
-            out.putVar(each.queue().incarnation());
-            out.putVar(each.queue().replica());
-            out.putByte(each.fate().ordinal());
-            out.putVar(each.held());
-            out.putVar(each.cameBack());
+        out.putVarint(lines.size());
+        for (Line line : lines) {
+            out.putShortText(line.queue().vhost());
+            out.putShortText(line.queue().name());
+            out.putVarint(line.queue().incarnation());
+            out.putVarint(line.queue().replica());
+            out.putByte(line.outcome().ordinal());
+            out.putVarint(line.storedMessages());
+            out.putVarint(line.restoredMessages());
         }
-        new AtomicFile(folder.resolve(FILE)).write(out.sealed());
+        new AtomicFile(directory.resolve(FILE_NAME)).write(out.finishWithChecksum());
     }
 }

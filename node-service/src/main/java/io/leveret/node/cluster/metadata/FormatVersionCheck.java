@@ -10,13 +10,13 @@ public final class FormatVersionCheck {
     /**
      * Call it before anything treats a failure to decode as damage.
      *
-     * @param place where the bytes are
+     * @param location where the bytes are
      * @throws UnknownFormatException when another release has written them
      */
-    public static void refuseIfUnknown(Object place, RuntimeException failure) throws UnknownFormatException {
-        String unknown = failure instanceof CodecException codec ? codec.unknown() : null;
-        if (unknown != null) {
-            throw new UnknownFormatException(place, unknown);
+    public static void throwIfUnknownFormat(Object location, RuntimeException failure) throws UnknownFormatException {
+        String unknownFormat = failure instanceof CodecException codecException ? codecException.unknown() : null;
+        if (unknownFormat != null) {
+            throw new UnknownFormatException(location, unknownFormat);
         }
     }
 }

@@ -13,30 +13,30 @@ public final class IsolatingListener implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(IsolatingListener.class);
 
     private final MetadataListener listener;
-    private boolean isBehind;
+    private boolean needsReload;
 
     public IsolatingListener(MetadataListener listener) {
         this.listener = listener;
     }
 
     @Override
-    public void changed(ClusterDelta delta, ClusterImage image) {
-        if (!isBehind) {
-            tell(delta, image);
+    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
+        if (!needsReload) {
+            notifyListener(delta, image);
         }
-        if (isBehind) {
-            tell(ClusterDelta.RELOAD, image);
+        if (needsReload) {
+            notifyListener(ClusterDelta.RELOAD, image);
         }
     }
 
-    private void tell(ClusterDelta delta, ClusterImage image) {
-        Throwable fault = FaultIsolation.faultOf(() -> listener.changed(delta, image));
-        if (fault != null && !isBehind) {
+    private void notifyListener(ClusterDelta delta, ClusterImage image) {
+        Throwable error = FaultIsolation.runCatching(() -> listener.onMetadataChanged(delta, image));
+        if (error != null && !needsReload) {
             LOG.error(
                     "a component of this node failed to apply metadata change {}, and reloads the metadata",
                     image.index(),
-                    fault);
+                    error);
         }
-        isBehind = fault != null;
+        needsReload = error != null;
     }
 }

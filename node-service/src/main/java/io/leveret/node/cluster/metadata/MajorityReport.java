@@ -32,10 +32,10 @@ public record MajorityReport(
      */
     public record ReplicaRef(String vhost, String name, long incarnation, long replica) {
         /** The replicas of a node. */
-        public static List<ReplicaRef> on(NodeName node, ClusterImage image) {
+        public static List<ReplicaRef> allOnNode(NodeName node, ClusterImage image) {
             return image.placements().values().stream()
-                    .filter(each -> each.replica(node) != null)
-                    .map(each -> of(each, node))
+                    .filter(placement -> placement.replica(node) != null)
+                    .map(placement -> of(placement, node))
                     .toList();
         }
 

@@ -7,5 +7,5 @@ public interface MetadataListener {
      * @param delta {@link ClusterDelta#NONE} if only the address of a member has changed
      * @param image the cluster after the change
      */
-    void changed(ClusterDelta delta, ClusterImage image);
+    void onMetadataChanged(ClusterDelta delta, ClusterImage image);
 }

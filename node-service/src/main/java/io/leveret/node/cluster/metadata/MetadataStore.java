@@ -33,7 +33,7 @@ public interface MetadataStore extends Definitions {
     void addMajorityListener(MajorityListener listener);
 
     /** Completes when a node that was forgotten no longer counts for the majority, or is a member again. */
-    CompletionStage<?> voteEnded(NodeName node);
+    CompletionStage<?> whenVoterRemoved(NodeName node);
 
     /** The limits that this node applies to new definitions. */
     DefinitionLimits limits();
@@ -51,7 +51,7 @@ public interface MetadataStore extends Definitions {
     NodeName raftLeader();
 
     /** Adds a task that runs when there is a new Raft leader. It must not block. */
-    default void onRaftLeader(Runnable task) {}
+    default void addRaftLeaderListener(Runnable task) {}
 
     /** Whether this node is the Raft leader. A hint only, because Raft checks each proposal anyway. */
     default boolean isRaftLeader() {
@@ -59,7 +59,7 @@ public interface MetadataStore extends Definitions {
     }
 
     /** Whether another node has answered this one as its Raft leader within the last second or so. A hint only. */
-    boolean isAnsweredBy(NodeName node);
+    boolean hasRecentResponseFrom(NodeName node);
 
     /** False after the pause-after time without a Raft majority, until there is one again. */
     boolean hasMajority();

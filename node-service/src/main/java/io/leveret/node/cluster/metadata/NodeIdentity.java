@@ -19,10 +19,10 @@ import java.util.UUID;
  * reports this and the next start uses a higher boot. One per process; any thread may read it.
  */
 public final class NodeIdentity {
-    private static final String FILE = "identity";
+    private static final String FILE_NAME = "identity";
     private static final int VERSION = 1;
-    private static final long SECONDS_TO_2026 = 1_767_225_600;
-    private static final long MILLIS = 1000;
+    private static final long EPOCH_SECONDS_2026 = 1_767_225_600;
+    private static final long MILLIS_PER_SECOND = 1000;
 
     private final AtomicFile file;
     private final UUID storeId;
@@ -39,22 +39,23 @@ public final class NodeIdentity {
      *
      * @throws IOException when the file cannot be written, or is damaged
      */
-    public static NodeIdentity raise(Path folder, Randomness randomness, NodeClock clock) throws IOException {
-        FileTree.createFolders(folder);
-        AtomicFile file = new AtomicFile(folder.resolve(FILE));
+    public static NodeIdentity incrementBoot(Path directory, Randomness randomness, NodeClock clock)
+            throws IOException {
+        FileTree.createDirectories(directory);
+        AtomicFile file = new AtomicFile(directory.resolve(FILE_NAME));
         Optional<byte[]> bytes = file.read();
         if (bytes.isPresent()) {
-            NodeIdentity earlier = read(file, bytes.get());
-            return earlier.raisedAbove(earlier.boot);
+            NodeIdentity previous = read(file, bytes.get());
+            return previous.raiseBootAbove(previous.boot);
         }
         UUID storeId = new UUID(randomness.nextLong(), randomness.nextLong());
-        long seconds = clock.currentTimeMillis() / MILLIS - SECONDS_TO_2026;
-        return new NodeIdentity(file, storeId, 0).raisedAbove(Math.max(0, seconds));
+        long seconds = clock.currentTimeMillis() / MILLIS_PER_SECOND - EPOCH_SECONDS_2026;
+        return new NodeIdentity(file, storeId, 0).raiseBootAbove(Math.max(0, seconds));
     }
 
     /** The identity with which a data directory was used last; empty for a new one. */
-    public static Optional<NodeIdentity> last(Path folder) throws IOException {
-        AtomicFile file = new AtomicFile(folder.resolve(FILE));
+    public static Optional<NodeIdentity> readLast(Path directory) throws IOException {
+        AtomicFile file = new AtomicFile(directory.resolve(FILE_NAME));
         Optional<byte[]> bytes = file.read();
         return bytes.isEmpty() ? Optional.empty() : Optional.of(read(file, bytes.get()));
     }
@@ -64,24 +65,24 @@ public final class NodeIdentity {
      *
      * @throws IOException when the file cannot be written, or is damaged
      */
-    public static void renew(Path folder, Randomness randomness, NodeClock clock) throws IOException {
-        NodeIdentity former = raise(folder, randomness, clock);
-        new NodeIdentity(former.file, new UUID(randomness.nextLong(), randomness.nextLong()), 0)
-                .raisedAbove(former.boot);
+    public static void renewStoreId(Path directory, Randomness randomness, NodeClock clock) throws IOException {
+        NodeIdentity previous = incrementBoot(directory, randomness, clock);
+        new NodeIdentity(previous.file, new UUID(randomness.nextLong(), randomness.nextLong()), 0)
+                .raiseBootAbove(previous.boot);
     }
 
     private static NodeIdentity read(AtomicFile file, byte[] bytes) throws IOException {
         try {
-            RecordReader in = RecordReader.ofSealed(bytes);
+            RecordReader in = RecordReader.ofChecksummed(bytes);
             int version = in.getByte();
             if (version != VERSION) {
                 throw CodecException.unknown("version", version);
             }
-            NodeIdentity identity = new NodeIdentity(file, SnapshotCodec.uuid(in), in.getVar());
+            NodeIdentity identity = new NodeIdentity(file, SnapshotCodec.readUuid(in), in.getVarint());
             in.expectEnd();
             return identity;
         } catch (CodecException e) {
-            FormatVersionCheck.refuseIfUnknown(file, e);
+            FormatVersionCheck.throwIfUnknownFormat(file, e);
             throw new IOException("the identity file in this node's data directory is corrupt", e);
         }
     }
@@ -98,12 +99,12 @@ public final class NodeIdentity {
      * An identity with a boot above the recorded one, for the next start, or for this one while no other node knows its
      * boot. Durable when this returns.
      */
-    public NodeIdentity raisedAbove(long recorded) throws IOException {
+    public NodeIdentity raiseBootAbove(long recordedBoot) throws IOException {
         RecordWriter out = new RecordWriter();
         out.putByte(VERSION);
         SnapshotCodec.writeUuid(out, storeId);
-        out.putVar(recorded + 1);
-        file.write(out.sealed());
-        return new NodeIdentity(file, storeId, recorded + 1);
+        out.putVarint(recordedBoot + 1);
+        file.write(out.finishWithChecksum());
+        return new NodeIdentity(file, storeId, recordedBoot + 1);
     }
 }

@@ -11,7 +11,7 @@ public record NodeLoad(int leaders, int replicas) {
     /** Nothing. */
     public static final NodeLoad NONE = new NodeLoad(0, 0);
 
-    NodeLoad plus(int moreLeaders, int moreReplicas) {
-        return new NodeLoad(leaders + moreLeaders, replicas + moreReplicas);
+    NodeLoad plus(int leaderDelta, int replicaDelta) {
+        return new NodeLoad(leaders + leaderDelta, replicas + replicaDelta);
     }
 }

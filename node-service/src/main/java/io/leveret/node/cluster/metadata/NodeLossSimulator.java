@@ -15,9 +15,9 @@ public final class NodeLossSimulator {
     private final ClusterEdit edit;
 
     /** @param nodes those that are down already are ignored */
-    public NodeLossSimulator(ClusterImage image, List<NodeName> nodes, boolean isStop) {
+    public NodeLossSimulator(ClusterImage image, List<NodeName> nodes, boolean isCleanShutdown) {
         this.nodes = nodes.stream().filter(image::isLive).toList();
-        this.cause = isStop ? Cause.STOP : Cause.FAILURE;
+        this.cause = isCleanShutdown ? Cause.STOP : Cause.FAILURE;
         this.edit = new ClusterEdit(image, image.index() + 1);
         for (ClusterNode node : image.nodes().values()) {
             if (this.nodes.contains(node.name())) {
@@ -26,8 +26,8 @@ public final class NodeLossSimulator {
         }
     }
 
-    /** An image in which the nodes are down. Its placements are the former ones: ask {@link #after} for each. */
-    public ClusterImage nodesAfter() {
+    /** An image in which the nodes are down. Its placements are the former ones: ask {@link #placementAfter} for each. */
+    public ClusterImage imageWithNodesDown() {
         return edit.image();
     }
 
@@ -35,16 +35,16 @@ public final class NodeLossSimulator {
      * Null if the queue would be deleted. The cluster may notice the nodes in any order. This takes the worst, in which the
      * leader goes last and finds no mirror to wait for it.
      */
-    public @Nullable QueuePlacement after(QueuePlacement queue) {
+    public @Nullable QueuePlacement placementAfter(QueuePlacement queue) {
         NodeName leader = queue.leader();
         QueuePlacement placement = queue;
         for (NodeName node : nodes) {
             if (placement != null && !node.equals(leader)) {
-                placement = NodeRules.afterDown(edit, placement, node, cause);
+                placement = NodeRules.placementAfterNodeDown(edit, placement, node, cause);
             }
         }
         return placement != null && leader != null && nodes.contains(leader)
-                ? NodeRules.afterDown(edit, placement, leader, cause)
+                ? NodeRules.placementAfterNodeDown(edit, placement, leader, cause)
                 : placement;
     }
 }

@@ -26,91 +26,95 @@ import org.jspecify.annotations.Nullable;
 final class NodeRules {
     private NodeRules() {}
 
-    /** @param brought see {@link ClusterCommand.NodeBack#replicas} */
-    static Outcome up(ClusterEdit edit, NodeUp command, Map<Long, Long> brought) {
-        ClusterNode known = edit.nodes.get(command.node());
-        boolean isNewBoot = known == null || command.boot() > known.boot();
-        boolean isReturn = known != null && command.boot() == known.boot() && !known.isLive();
-        if (known != null && !isNewBoot && !isReturn) {
-            return Outcome.refused(RefusalKind.STALE, "boot " + known.boot() + " of " + known.name() + " is recorded");
+    /** @param returnedReplicas see {@link ClusterCommand.NodeBack#replicas} */
+    static Outcome applyNodeUp(ClusterEdit edit, NodeUp command, Map<Long, Long> returnedReplicas) {
+        ClusterNode recorded = edit.nodes.get(command.node());
+        boolean isNewBoot = recorded == null || command.boot() > recorded.boot();
+        boolean isSameBootRejoining = recorded != null && command.boot() == recorded.boot() && !recorded.isLive();
+        if (recorded != null && !isNewBoot && !isSameBootRejoining) {
+            return Outcome.refused(
+                    RefusalKind.STALE, "boot " + recorded.boot() + " of " + recorded.name() + " is recorded");
         }
-        if (known == null) {
-            edit.lastNumber++;
+        if (recorded == null) {
+            edit.lastNodeNumber++;
         }
         if (isNewBoot) {
-            endTasks(edit, command.node());
+            releaseTasks(edit, command.node());
         }
         edit.put(new ClusterNode(
                 command.node(),
-                known == null ? edit.lastNumber : known.number(),
+                recorded == null ? edit.lastNodeNumber : recorded.number(),
                 command.storeId(),
                 command.boot(),
                 true,
-                known != null && known.isDraining(),
+                recorded != null && recorded.isDraining(),
                 command.role(),
-                isNewBoot || known == null ? edit.index : known.upSince()));
-        boolean isNewStore = known != null && !known.storeId().equals(command.storeId());
-        List<QueueName> lost = new ArrayList<>();
+                isNewBoot || recorded == null ? edit.index : recorded.upSince()));
+        boolean isNewStore = recorded != null && !recorded.storeId().equals(command.storeId());
+        List<QueueName> lostQueues = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
-            Long generation = isNewBoot ? brought.get(placement.incarnation()) : null;
+            Long generation = isNewBoot ? returnedReplicas.get(placement.incarnation()) : null;
             if (generation != null || placement.replica(command.node()) != null) {
-                PlacementEdit queue = new PlacementEdit(edit, placement);
+                PlacementEdit placementEdit = new PlacementEdit(edit, placement);
                 if (generation != null) {
-                    queue.bringBack(command.node(), generation);
-                } else if (isNewStore || (edit.isFormatOne && command.damaged().contains(placement.incarnation()))) {
-                    queue.wipe(command.node());
-                } else if (command.damaged().contains(placement.incarnation())) {
-                    queue.damaged(command.node());
+                    placementEdit.reinstateAsAbandoned(command.node(), generation);
+                } else if (isNewStore
+                        || (edit.isV1Command && command.corruptQueues().contains(placement.incarnation()))) {
+                    placementEdit.wipe(command.node());
+                } else if (command.corruptQueues().contains(placement.incarnation())) {
+                    placementEdit.onReplicaCorrupt(command.node());
                 }
                 if (isNewBoot) {
-                    queue.restarted(command.node());
+                    placementEdit.onNodeRestarted(command.node());
                 } else {
-                    queue.returned(command.node());
+                    placementEdit.onNodeRejoined(command.node());
                 }
-                finish(queue, placement, lost);
+                finish(placementEdit, placement, lostQueues);
             }
         }
         if (isNewBoot) {
-            lost.addAll(orphans(edit, command.node(), command.boot()));
+            lostQueues.addAll(orphanedExclusiveQueues(edit, command.node(), command.boot()));
         }
-        deleteLost(edit, lost);
-        return known == null ? Outcome.CREATED : Outcome.UPDATED;
+        deleteLost(edit, lostQueues);
+        return recorded == null ? Outcome.CREATED : Outcome.UPDATED;
     }
 
-    static Outcome down(ClusterEdit edit, NodeName node, long boot, Cause cause) {
-        ClusterNode known = edit.nodes.get(node);
-        if (known == null || known.boot() != boot || !known.isLive()) {
+    static Outcome applyNodeDown(ClusterEdit edit, NodeName node, long boot, Cause cause) {
+        ClusterNode recorded = edit.nodes.get(node);
+        if (recorded == null || recorded.boot() != boot || !recorded.isLive()) {
             return Outcome.refused(RefusalKind.STALE, "boot " + boot + " of " + node + " is not recorded as live");
         }
-        edit.put(known.withLive(false));
-        endTasks(edit, node);
-        List<QueueName> lost = new ArrayList<>();
+        edit.put(recorded.withLive(false));
+        releaseTasks(edit, node);
+        List<QueueName> lostQueues = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
             if (placement.replica(node) != null) {
-                finish(without(edit, placement, node, cause), placement, lost);
+                finish(editWithNodeDown(edit, placement, node, cause), placement, lostQueues);
             }
         }
-        lost.addAll(orphans(edit, node, null));
-        deleteLost(edit, lost);
+        lostQueues.addAll(orphanedExclusiveQueues(edit, node, null));
+        deleteLost(edit, lostQueues);
         return Outcome.UPDATED;
     }
 
-    /** What {@link #down} makes of one queue, without putting it into the edit. Null if it deletes the queue. */
-    static @Nullable QueuePlacement afterDown(ClusterEdit edit, QueuePlacement placement, NodeName node, Cause cause) {
+    /** What {@link #applyNodeDown} makes of one queue, without putting it into the edit. Null if it deletes the queue. */
+    static @Nullable QueuePlacement placementAfterNodeDown(
+            ClusterEdit edit, QueuePlacement placement, NodeName node, Cause cause) {
         QueueOwner owner = edit.definitions.owner(placement.queue());
         if (owner != null && owner.node().equals(node)) {
             return null;
         } else if (placement.replica(node) == null) {
             return placement;
         }
-        PlacementEdit queue = without(edit, placement, node, cause);
-        return queue.isLost() ? null : queue.result();
+        PlacementEdit placementEdit = editWithNodeDown(edit, placement, node, cause);
+        return placementEdit.isLost() ? null : placementEdit.result();
     }
 
-    private static PlacementEdit without(ClusterEdit edit, QueuePlacement placement, NodeName node, Cause cause) {
-        PlacementEdit queue = new PlacementEdit(edit, placement);
-        queue.down(node, cause);
-        return queue;
+    private static PlacementEdit editWithNodeDown(
+            ClusterEdit edit, QueuePlacement placement, NodeName node, Cause cause) {
+        PlacementEdit placementEdit = new PlacementEdit(edit, placement);
+        placementEdit.onNodeDown(node, cause);
+        return placementEdit;
     }
 
     static Outcome deleteTransientExchanges(ClusterEdit edit, ClusterCommand.DeleteTransientExchanges command) {
@@ -120,45 +124,48 @@ final class NodeRules {
                 return Outcome.refused(RefusalKind.STALE, "node " + node.name() + " is running");
             }
         }
-        return edit.define(new DefinitionChange.DeleteLost(List.of(), List.copyOf(edit.transientExchanges.keySet())));
+        return edit.applyDefinitionChange(
+                new DefinitionChange.DeleteLost(List.of(), List.copyOf(edit.transientExchanges.keySet())));
     }
 
     static Outcome setDraining(ClusterEdit edit, SetDraining command) {
-        ClusterNode known = edit.nodes.get(command.node());
-        if (known == null) {
-            return noNode(command.node());
+        ClusterNode recorded = edit.nodes.get(command.node());
+        if (recorded == null) {
+            return nodeNotFound(command.node());
         }
-        if (known.isDraining() == command.isDraining()) {
+        if (recorded.isDraining() == command.isDraining()) {
             return Outcome.UNCHANGED;
         }
-        edit.put(known.withDraining(command.isDraining()));
+        edit.put(recorded.withDraining(command.isDraining()));
         return Outcome.UPDATED;
     }
 
-    static Outcome forget(ClusterEdit edit, ForgetNode command) {
+    static Outcome forgetNode(ClusterEdit edit, ForgetNode command) {
         NodeName node = command.node();
-        ClusterNode known = edit.nodes.get(node);
-        if (known == null) {
-            return noNode(node);
+        ClusterNode recorded = edit.nodes.get(node);
+        if (recorded == null) {
+            return nodeNotFound(node);
         }
-        if (known.isLive()) {
+        if (recorded.isLive()) {
             return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "node " + node + " is running");
         }
         // Nodes of 0.3.0 force a leader in any case, and all nodes must apply a command alike.
         boolean mayWait = new FeatureFlags(edit.image()).isEnabled(Feature.DISK_RECOVERY);
-        List<QueueName> lost = new ArrayList<>();
+        List<QueueName> lostQueues = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
             if (placement.replica(node) != null) {
-                PlacementEdit queue = new PlacementEdit(edit, placement);
-                queue.remove(node);
-                if (placement.leader() == null && !queue.isLost() && !(mayWait && queue.hasWholeReplica())) {
-                    queue.findLeaderByForce();
+                PlacementEdit placementEdit = new PlacementEdit(edit, placement);
+                placementEdit.removeReplica(node);
+                if (placement.leader() == null
+                        && !placementEdit.isLost()
+                        && !(mayWait && placementEdit.hasCompleteReplica())) {
+                    placementEdit.forceElection();
                 }
-                finish(queue, placement, lost);
+                finish(placementEdit, placement, lostQueues);
             }
         }
         edit.remove(node);
-        deleteLost(edit, lost);
+        deleteLost(edit, lostQueues);
         return Outcome.DELETED;
     }
 
@@ -166,57 +173,61 @@ final class NodeRules {
         if (edit.nodes.keySet().equals(Set.of(command.node()))) {
             return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "node " + command.node() + " is the last one");
         }
-        List<QueueName> needing = needing(edit, command.node());
-        return needing.isEmpty()
-                ? forget(edit, new ForgetNode(command.node()))
+        List<QueueName> dependentQueues = queuesDependingOn(edit, command.node());
+        return dependentQueues.isEmpty()
+                ? forgetNode(edit, new ForgetNode(command.node()))
                 : Outcome.refused(
-                        RefusalKind.PRECONDITION_FAILED, "queue " + needing.get(0) + " needs node " + command.node());
+                        RefusalKind.PRECONDITION_FAILED,
+                        "queue " + dependentQueues.get(0) + " needs node " + command.node());
     }
 
     static Outcome rename(ClusterEdit edit, RenameNode command) {
-        ClusterNode known = edit.nodes.get(command.from());
-        if (known == null) {
-            return noNode(command.from());
+        ClusterNode recorded = edit.nodes.get(command.from());
+        if (recorded == null) {
+            return nodeNotFound(command.from());
         }
         if (edit.nodes.containsKey(command.to())) {
             return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "node " + command.to() + " exists");
         }
-        if (known.isLive()) {
-            down(edit, known.name(), known.boot(), Cause.FAILURE);
+        if (recorded.isLive()) {
+            applyNodeDown(edit, recorded.name(), recorded.boot(), Cause.FAILURE);
         }
-        edit.remove(known.name());
+        edit.remove(recorded.name());
         edit.put(new ClusterNode(
                 command.to(),
-                known.number(),
-                known.storeId(),
-                known.boot(),
+                recorded.number(),
+                recorded.storeId(),
+                recorded.boot(),
                 false,
-                known.isDraining(),
-                known.role(),
-                known.upSince()));
+                recorded.isDraining(),
+                recorded.role(),
+                recorded.upSince()));
         for (QueuePlacement placement : edit.placements.values()) {
-            if (placement.replica(known.name()) != null) {
-                PlacementEdit queue = new PlacementEdit(edit, placement);
-                queue.rename(known.name(), command.to());
-                queue.finish();
+            if (placement.replica(recorded.name()) != null) {
+                PlacementEdit placementEdit = new PlacementEdit(edit, placement);
+                placementEdit.rename(recorded.name(), command.to());
+                placementEdit.finish();
             }
         }
         return Outcome.UPDATED;
     }
 
-    /** See {@link ClusterImage#queuesNeeding}. */
-    static List<QueueName> needing(ClusterEdit edit, NodeName node) {
+    /** See {@link ClusterImage#queuesDependingOn}. */
+    static List<QueueName> queuesDependingOn(ClusterEdit edit, NodeName node) {
         List<QueueName> queues = new ArrayList<>();
-        for (QueuePlacement each : edit.placements.values()) {
-            Replica own = each.replica(node);
-            if (own == null || (each.replicas().size() == 1 && edit.mirroring(each.queue()) == null)) {
+        for (QueuePlacement placement : edit.placements.values()) {
+            Replica replica = placement.replica(node);
+            if (replica == null
+                    || (placement.replicas().size() == 1 && edit.mirroringPolicy(placement.queue()) == null)) {
                 continue;
             }
-            boolean isWholeElsewhere = each.replicas().stream()
-                    .anyMatch(other ->
-                            !other.equals(own) && other.isInSync() && other.isHolder() && edit.isLive(other.node()));
-            if (own.isAbandoned() || !each.isOpened() || !isWholeElsewhere) {
-                queues.add(each.queue());
+            boolean hasCompleteReplicaElsewhere = placement.replicas().stream()
+                    .anyMatch(other -> !other.equals(replica)
+                            && other.isInSync()
+                            && other.isHolder()
+                            && edit.isLive(other.node()));
+            if (replica.isAbandoned() || !placement.isOpened() || !hasCompleteReplicaElsewhere) {
+                queues.add(placement.queue());
             }
         }
         return queues;
@@ -226,7 +237,7 @@ final class NodeRules {
         if (edit.addresses.isEmpty()) {
             command.founders().forEach(edit::put);
         }
-        edit.put(command.own());
+        edit.put(command.address());
         return Outcome.UPDATED;
     }
 
@@ -252,7 +263,7 @@ final class NodeRules {
     }
 
     /** The node's process has ended, or counts as ended. */
-    private static void endTasks(ClusterEdit edit, NodeName node) {
+    private static void releaseTasks(ClusterEdit edit, NodeName node) {
         edit.tasks.forEach((task, owner) -> {
             if (owner.node().equals(node)) {
                 edit.tasks = edit.tasks.minus(task);
@@ -260,22 +271,23 @@ final class NodeRules {
         });
     }
 
-    private static Outcome noNode(NodeName node) {
+    private static Outcome nodeNotFound(NodeName node) {
         return Outcome.refused(RefusalKind.NOT_FOUND, "no node '" + node + "' in the cluster");
     }
 
-    private static void finish(PlacementEdit queue, QueuePlacement placement, List<QueueName> lost) {
-        queue.finish();
-        if (queue.isLost()) {
-            lost.add(placement.queue());
+    private static void finish(PlacementEdit placementEdit, QueuePlacement placement, List<QueueName> lostQueues) {
+        placementEdit.finish();
+        if (placementEdit.isLost()) {
+            lostQueues.add(placement.queue());
         }
     }
 
     /** Exclusive queues of the node's connections, except those of the given boot. */
-    private static List<QueueName> orphans(ClusterEdit edit, NodeName node, @Nullable Long exceptBoot) {
+    private static List<QueueName> orphanedExclusiveQueues(
+            ClusterEdit edit, NodeName node, @Nullable Long excludedBoot) {
         return edit.definitions.owners().entrySet().stream()
                 .filter(entry -> entry.getValue().node().equals(node))
-                .filter(entry -> exceptBoot == null || entry.getValue().boot() != exceptBoot)
+                .filter(entry -> excludedBoot == null || entry.getValue().boot() != excludedBoot)
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -283,21 +295,21 @@ final class NodeRules {
     private static void deleteLost(ClusterEdit edit, List<QueueName> queues) {
         List<ExchangeName> exchanges = new ArrayList<>();
         if (!new FeatureFlags(edit.image()).isEnabled(Feature.TRANSIENT_EXCHANGES)) {
-            edit.transientExchanges.forEach((name, declared) -> {
-                if (!isRemembered(edit, declared)) {
+            edit.transientExchanges.forEach((name, declarationIndex) -> {
+                if (!hasLiveProcessOlderThan(edit, declarationIndex)) {
                     exchanges.add(name);
                 }
             });
         }
         if (!queues.isEmpty() || !exchanges.isEmpty()) {
-            edit.define(new DefinitionChange.DeleteLost(queues, exchanges));
+            edit.applyDefinitionChange(new DefinitionChange.DeleteLost(queues, exchanges));
         }
     }
 
     /** Releases before 1.2.0 keep a non-durable exchange only while a process runs that predates it. */
-    private static boolean isRemembered(ClusterEdit edit, long declared) {
+    private static boolean hasLiveProcessOlderThan(ClusterEdit edit, long declarationIndex) {
         for (ClusterNode node : edit.nodes.values()) {
-            if (node.isLive() && node.upSince() < declared) {
+            if (node.isLive() && node.upSince() < declarationIndex) {
                 return true;
             }
         }

@@ -23,8 +23,8 @@ final class PlacementEdit {
         STOP
     }
 
-    private final ClusterEdit cluster;
-    private final QueuePlacement before;
+    private final ClusterEdit clusterEdit;
+    private final QueuePlacement original;
     private final boolean isDurable;
     private final long version;
     private long epoch;
@@ -35,34 +35,34 @@ final class PlacementEdit {
     private final List<Replica> replicas;
     private boolean isLost;
 
-    PlacementEdit(ClusterEdit cluster, QueuePlacement before) {
-        this.cluster = cluster;
-        this.before = before;
-        this.isDurable = cluster.isDurable(before.queue());
-        this.version = cluster.next(before.version());
-        this.epoch = before.epoch();
-        this.leader = before.leader();
-        this.isOpened = before.isOpened();
-        this.lossyEpoch = before.lossyEpoch();
-        this.isStopped = before.isStopped();
-        this.replicas = new ArrayList<>(before.replicas());
+    PlacementEdit(ClusterEdit clusterEdit, QueuePlacement original) {
+        this.clusterEdit = clusterEdit;
+        this.original = original;
+        this.isDurable = clusterEdit.isDurable(original.queue());
+        this.version = clusterEdit.nextAbove(original.version());
+        this.epoch = original.epoch();
+        this.leader = original.leader();
+        this.isOpened = original.isOpened();
+        this.lossyEpoch = original.lossyEpoch();
+        this.isStopped = original.isStopped();
+        this.replicas = new ArrayList<>(original.replicas());
     }
 
     QueueName queue() {
-        return before.queue();
+        return original.queue();
     }
 
     /** Puts the result into the image, unless the queue is lost. The caller deletes a lost queue. */
     void finish() {
         if (!isLost) {
-            cluster.put(result());
+            clusterEdit.put(result());
         }
     }
 
     QueuePlacement result() {
         return new QueuePlacement(
-                before.queue(),
-                before.incarnation(),
+                original.queue(),
+                original.incarnation(),
                 epoch,
                 leader,
                 version,
@@ -79,47 +79,53 @@ final class PlacementEdit {
 
     void open() {
         isOpened = true;
-        replicas.replaceAll(each -> each.withHolder(each.isInSync()));
+        replicas.replaceAll(replica -> replica.withHolder(replica.isInSync()));
     }
 
     void join(NodeName node) {
-        change(node, each -> each.withInSync(true).withHolder(true));
+        updateReplica(node, replica -> replica.withInSync(true).withHolder(true));
     }
 
     /** Removes a mirror from the in-sync set. */
-    void leave(NodeName node) {
+    void leaveInSyncSet(NodeName node) {
         boolean staysHolder = !isOpened;
-        change(node, each -> each.left(version).withHolder(staysHolder && each.isHolder()));
+        updateReplica(
+                node, replica -> replica.leavingInSyncSetAt(version).withHolder(staysHolder && replica.isHolder()));
     }
 
-    void move(NodeName to) {
-        lead(to, Promotion.Kind.MOVED);
+    void moveLeader(NodeName to) {
+        startEpoch(to, Promotion.Kind.MOVED);
     }
 
     /** The same leader begins an epoch above this one. */
-    void raise(long above) {
-        epoch = cluster.next(Math.max(epoch, above));
+    void raiseEpoch(long floorEpoch) {
+        epoch = clusterEdit.nextAbove(Math.max(epoch, floorEpoch));
         isOpened = false;
     }
 
-    void merged(NodeName node) {
-        change(node, each -> each.withAbandoned(false));
+    void markMerged(NodeName node) {
+        updateReplica(node, replica -> replica.withAbandoned(false));
     }
 
-    void add(NodeName node) {
-        replicas.add(new Replica(node, cluster.newReplica(), 0, false, false, false));
+    void addReplica(NodeName node) {
+        replicas.add(new Replica(node, clusterEdit.nextReplicaGeneration(), 0, false, false, false));
     }
 
     /** The node is down, so it is not the leader. */
     void rename(NodeName from, NodeName to) {
-        change(
+        updateReplica(
                 from,
-                each -> new Replica(
-                        to, each.generation(), each.leftAt(), each.isInSync(), each.isHolder(), each.isAbandoned()));
+                replica -> new Replica(
+                        to,
+                        replica.generation(),
+                        replica.leftAt(),
+                        replica.isInSync(),
+                        replica.isHolder(),
+                        replica.isAbandoned()));
     }
 
-    void remove(NodeName node) {
-        replicas.removeIf(each -> each.node().equals(node));
+    void removeReplica(NodeName node) {
+        replicas.removeIf(replica -> replica.node().equals(node));
         if (replicas.isEmpty()) {
             isLost = true;
         }
@@ -128,7 +134,7 @@ final class PlacementEdit {
     /** The replica on a node has lost its memory. See {@link ClusterCommand.Rebuild}. */
     void rebuild(NodeName node) {
         if (node.equals(leader)) {
-            restarted(node);
+            onNodeRestarted(node);
         } else {
             wipe(node);
         }
@@ -136,157 +142,160 @@ final class PlacementEdit {
 
     /** The node's disk is empty. What the replica held no longer counts. */
     void wipe(NodeName node) {
-        change(node, each -> new Replica(node, cluster.newReplica(), 0, false, false, false));
+        updateReplica(node, replica -> new Replica(node, clusterEdit.nextReplicaGeneration(), 0, false, false, false));
     }
 
     /** An earlier replica of the node takes the place of its present one, if it has one. The leader merges it. */
-    void bringBack(NodeName node, long generation) {
-        replicas.removeIf(each -> each.node().equals(node));
+    void reinstateAsAbandoned(NodeName node, long generation) {
+        replicas.removeIf(replica -> replica.node().equals(node));
         replicas.add(new Replica(node, generation, 0, false, false, true));
     }
 
     /** Whether some replica, live or not, has all that was committed. */
-    boolean hasWholeReplica() {
-        return replicas.stream().anyMatch(each -> each.isInSync() || (isDurable && each.isHolder()));
+    boolean hasCompleteReplica() {
+        return replicas.stream().anyMatch(replica -> replica.isInSync() || (isDurable && replica.isHolder()));
     }
 
     /**
      * The node's copy of the queue has lost records. It keeps the rest, and only counts as complete while nobody has more:
      * then it is the best that there is, and the others bring what it lacks.
      */
-    void damaged(NodeName node) {
-        boolean isElsewhere = replicas.stream()
-                .anyMatch(each -> each.isHolder() && !each.node().equals(node));
-        if (isElsewhere) {
-            change(node, each -> (each.isInSync() ? each.left(version) : each).withHolder(false));
+    void onReplicaCorrupt(NodeName node) {
+        boolean hasOtherHolder = replicas.stream()
+                .anyMatch(replica -> replica.isHolder() && !replica.node().equals(node));
+        if (hasOtherHolder) {
+            updateReplica(
+                    node,
+                    replica -> (replica.isInSync() ? replica.leavingInSyncSetAt(version) : replica).withHolder(false));
         }
     }
 
     /** A node has failed or stopped. The edit already records it as not live. */
-    void down(NodeName node, Cause cause) {
+    void onNodeDown(NodeName node, Cause cause) {
         if (node.equals(leader)) {
             isStopped = cause == Cause.STOP;
-            leaderLeft(node, isStopped ? node : null);
-        } else if (leader != null && before.isInSync(node)) {
-            leave(node);
+            onLeaderLost(node, isStopped ? node : null);
+        } else if (leader != null && original.isInSync(node)) {
+            leaveInSyncSet(node);
         }
     }
 
     /** A node has started with a new boot, so its memory is empty. */
-    void restarted(NodeName node) {
+    void onNodeRestarted(NodeName node) {
         if (node.equals(leader)) {
             isStopped = false;
-            leaderLeft(node, node);
+            onLeaderLost(node, node);
         } else if (leader == null) {
-            findLeader(node);
+            electLeader(node);
         } else if (replica(node).isInSync()) {
-            leave(node);
+            leaveInSyncSet(node);
         }
     }
 
     /** A node that was recorded as down is live again with the same boot. */
-    void returned(NodeName node) {
+    void onNodeRejoined(NodeName node) {
         if (leader != null) {
             return;
         }
         if (replica(node).isInSync()) {
-            leaveAllBut(node);
-            lead(node, Promotion.Kind.CLEAN);
+            shrinkInSyncSetTo(node);
+            startEpoch(node, Promotion.Kind.CLEAN);
         } else {
-            findLeader(null);
+            electLeader(null);
         }
     }
 
     /** A node is removed for good while the queue has no leader. An operator has decided this. */
-    void findLeaderByForce() {
-        if (!revive(replica -> replica.isHolder() && isDurable, Promotion.Kind.RECOVERED)) {
-            force();
+    void forceElection() {
+        if (!promoteFirstLive(replica -> replica.isHolder() && isDurable, Promotion.Kind.RECOVERED)) {
+            forceUncleanPromotion();
         }
     }
 
     /** Applies rule 3, whatever the policy says. Returns false when no replica is live. */
-    boolean force() {
-        return leadUnclean(null, Promotion.Kind.FORCED);
+    boolean forceUncleanPromotion() {
+        return promoteUnclean(null, Promotion.Kind.FORCED);
     }
 
     /**
      * The leader is gone. Applies the first of the four rules in docs/internals/replication.md, "The next leader", that
      * matches.
      *
-     * @param empty the same node if its memory is lost, else null
+     * @param emptyNode the same node if its memory is lost, else null
      */
-    private void leaderLeft(NodeName gone, @Nullable NodeName empty) {
+    private void onLeaderLost(NodeName formerLeader, @Nullable NodeName emptyNode) {
         isOpened = false;
         for (Replica each : replicas) {
-            if (each.isInSync() && !each.node().equals(gone) && cluster.isLive(each.node())) {
-                if (replica(gone).isInSync()) {
-                    change(gone, replica -> replica.left(version));
+            if (each.isInSync() && !each.node().equals(formerLeader) && clusterEdit.isLive(each.node())) {
+                if (replica(formerLeader).isInSync()) {
+                    updateReplica(formerLeader, replica -> replica.leavingInSyncSetAt(version));
                 }
-                lead(each.node(), Promotion.Kind.CLEAN);
+                startEpoch(each.node(), Promotion.Kind.CLEAN);
                 return;
             }
         }
         leader = null;
-        findLeader(empty);
+        electLeader(emptyNode);
         if (leader == null && !isLost) {
-            lead(null, Promotion.Kind.NONE);
+            startEpoch(null, Promotion.Kind.NONE);
         }
     }
 
     /**
      * Applies rules 2 to 4.
      *
-     * @param restarted the node that has just lost its memory or stopped; it holds nothing of a queue that is not
+     * @param restartedNode the node that has just lost its memory or stopped; it holds nothing of a queue that is not
      *     durable
      */
-    private void findLeader(@Nullable NodeName restarted) {
-        if (isDurable && revive(Replica::isHolder, Promotion.Kind.RECOVERED)) {
+    private void electLeader(@Nullable NodeName restartedNode) {
+        if (isDurable && promoteFirstLive(Replica::isHolder, Promotion.Kind.RECOVERED)) {
             return;
         }
-        NodeName empty = isDurable ? null : restarted;
-        if (isUncleanAllowed() && leadUnclean(empty, Promotion.Kind.UNCLEAN)) {
+        NodeName emptyNode = isDurable ? null : restartedNode;
+        if (isUncleanAllowed() && promoteUnclean(emptyNode, Promotion.Kind.UNCLEAN)) {
             return;
         }
-        isLost = !isDurable && (cluster.isFormatOne || !isAwaited(restarted));
+        isLost = !isDurable && (clusterEdit.isV1Command || !isAwaitingInSyncReplica(restartedNode));
     }
 
     /** Whether a live mirror waits for a member that may return with its memory, because the policy says so. */
-    private boolean isAwaited(@Nullable NodeName restarted) {
-        return replicas.stream().anyMatch(each -> cluster.isLive(each.node()))
+    private boolean isAwaitingInSyncReplica(@Nullable NodeName restartedNode) {
+        return replicas.stream().anyMatch(replica -> clusterEdit.isLive(replica.node()))
                 && replicas.stream()
-                        .anyMatch(each -> each.isInSync()
-                                && !cluster.isLive(each.node())
-                                && !each.node().equals(restarted));
+                        .anyMatch(replica -> replica.isInSync()
+                                && !clusterEdit.isLive(replica.node())
+                                && !replica.node().equals(restartedNode));
     }
 
     private boolean isUncleanAllowed() {
-        return MirroringPolicy.promotesUnsynchronised(cluster.mirroring(before.queue()), isStopped);
+        return MirroringPolicy.promotesUnsynchronised(clusterEdit.mirroringPolicy(original.queue()), isStopped);
     }
 
-    private boolean revive(Predicate<Replica> candidate, Promotion.Kind kind) {
-        for (Replica each : replicas) {
-            if (candidate.test(each) && cluster.isLive(each.node())) {
-                leadLossy(each.node(), kind);
+    private boolean promoteFirstLive(Predicate<Replica> isEligible, Promotion.Kind kind) {
+        for (Replica replica : replicas) {
+            if (isEligible.test(replica) && clusterEdit.isLive(replica.node())) {
+                promoteLossy(replica.node(), kind);
                 return true;
             }
         }
         return false;
     }
 
-    private boolean leadUnclean(@Nullable NodeName empty, Promotion.Kind kind) {
+    private boolean promoteUnclean(@Nullable NodeName emptyNode, Promotion.Kind kind) {
         Replica best = null;
-        for (Replica each : replicas) {
-            boolean isCandidate = cluster.isLive(each.node()) && !each.node().equals(empty);
-            if (isCandidate && (best == null || each.leftAt() > best.leftAt())) {
-                best = each;
+        for (Replica replica : replicas) {
+            boolean isCandidate =
+                    clusterEdit.isLive(replica.node()) && !replica.node().equals(emptyNode);
+            if (isCandidate && (best == null || replica.leftAt() > best.leftAt())) {
+                best = replica;
             }
         }
         if (best == null) {
             return false;
         }
-        leadLossy(best.node(), kind);
-        NodeName only = best.node();
-        replicas.replaceAll(each -> each.withHolder(each.node().equals(only)));
+        promoteLossy(best.node(), kind);
+        NodeName newLeader = best.node();
+        replicas.replaceAll(replica -> replica.withHolder(replica.node().equals(newLeader)));
         return true;
     }
 
@@ -294,35 +303,37 @@ final class PlacementEdit {
      * Only one replica is trusted from here on. The others may hold messages that it lost, and are asked for them when
      * they are live.
      */
-    private void leadLossy(NodeName node, Promotion.Kind kind) {
-        leaveAllBut(node);
-        change(node, each -> each.withInSync(true));
-        replicas.replaceAll(each -> each.withAbandoned(!each.node().equals(node)));
-        lead(node, kind);
+    private void promoteLossy(NodeName node, Promotion.Kind kind) {
+        shrinkInSyncSetTo(node);
+        updateReplica(node, replica -> replica.withInSync(true));
+        replicas.replaceAll(replica -> replica.withAbandoned(!replica.node().equals(node)));
+        startEpoch(node, kind);
         lossyEpoch = epoch;
     }
 
-    private void leaveAllBut(NodeName node) {
-        replicas.replaceAll(each -> each.isInSync() && !each.node().equals(node) ? each.left(version) : each);
+    private void shrinkInSyncSetTo(NodeName node) {
+        replicas.replaceAll(replica ->
+                replica.isInSync() && !replica.node().equals(node) ? replica.leavingInSyncSetAt(version) : replica);
     }
 
-    private void lead(@Nullable NodeName node, Promotion.Kind kind) {
-        epoch = cluster.next(epoch);
+    private void startEpoch(@Nullable NodeName node, Promotion.Kind kind) {
+        epoch = clusterEdit.nextAbove(epoch);
         isOpened = false;
         leader = node;
-        cluster.tell(new Promotion(before.queue(), before.incarnation(), kind, before.leader(), node, epoch));
+        clusterEdit.addPromotion(
+                new Promotion(original.queue(), original.incarnation(), kind, original.leader(), node, epoch));
     }
 
     private Replica replica(NodeName node) {
-        for (Replica each : replicas) {
-            if (each.node().equals(node)) {
-                return each;
+        for (Replica replica : replicas) {
+            if (replica.node().equals(node)) {
+                return replica;
             }
         }
-        throw new IllegalStateException("no replica of " + before.queue() + " on " + node);
+        throw new IllegalStateException("no replica of " + original.queue() + " on " + node);
     }
 
-    private void change(NodeName node, UnaryOperator<Replica> change) {
-        replicas.replaceAll(each -> Objects.equals(each.node(), node) ? change.apply(each) : each);
+    private void updateReplica(NodeName node, UnaryOperator<Replica> update) {
+        replicas.replaceAll(replica -> Objects.equals(replica.node(), node) ? update.apply(replica) : replica);
     }
 }

@@ -31,9 +31,9 @@ public record QueuePlacement(
         List<Replica> replicas) {
     /** The replica on a node, or null. */
     public @Nullable Replica replica(NodeName node) {
-        for (Replica each : replicas) {
-            if (each.node().equals(node)) {
-                return each;
+        for (Replica replica : replicas) {
+            if (replica.node().equals(node)) {
+                return replica;
             }
         }
         return null;
@@ -57,8 +57,8 @@ public record QueuePlacement(
      * Whether nobody leads the queue, and no replica with all its messages can return: the last one was wiped or forgotten.
      * A policy that waits for such a replica would wait for ever.
      */
-    public boolean waitsInVain() {
-        return leader == null && replicas.stream().noneMatch(each -> each.isInSync() || each.isHolder());
+    public boolean isStuckLeaderless() {
+        return leader == null && replicas.stream().noneMatch(replica -> replica.isInSync() || replica.isHolder());
     }
 
     /** All nodes with a replica, oldest replica first. */
@@ -84,7 +84,7 @@ public record QueuePlacement(
         return nodes(Replica::isAbandoned);
     }
 
-    private List<NodeName> nodes(Predicate<Replica> which) {
-        return replicas.stream().filter(which).map(Replica::node).toList();
+    private List<NodeName> nodes(Predicate<Replica> filter) {
+        return replicas.stream().filter(filter).map(Replica::node).toList();
     }
 }

@@ -26,7 +26,7 @@ public record Replica(
         return new Replica(node, generation, leftAt, isInSync, isHolder, abandoned);
     }
 
-    Replica left(long version) {
+    Replica leavingInSyncSetAt(long version) {
         return new Replica(node, generation, version, false, isHolder, isAbandoned);
     }
 }

@@ -14,13 +14,13 @@ public record ReplicaMove(long incarnation, NodeName from, NodeName to) {
     private static final String PREFIX = "replica-move ";
 
     /** Whether a task is a move, and not a bridge. */
-    public static boolean isTask(String task) {
+    public static boolean isMoveTask(String task) {
         return task.startsWith(PREFIX);
     }
 
     /** The tasks of all moves, by name. */
     public static SortedMap<String, TaskOwner> tasks(ClusterImage image) {
-        return startingWith(image, PREFIX);
+        return tasksWithPrefix(image, PREFIX);
     }
 
     /** The move of a queue; null for none. Of two, the first counts. */
@@ -28,22 +28,22 @@ public record ReplicaMove(long incarnation, NodeName from, NodeName to) {
         if (image.tasks().isEmpty()) {
             return null;
         }
-        SortedMap<String, TaskOwner> own = startingWith(image, PREFIX + incarnation + " ");
-        return own.isEmpty() ? null : parse(image, own.firstKey());
+        SortedMap<String, TaskOwner> queueTasks = tasksWithPrefix(image, PREFIX + incarnation + " ");
+        return queueTasks.isEmpty() ? null : parse(image, queueTasks.firstKey());
     }
 
     /** Null if one of its nodes has left the cluster. */
     public static @Nullable ReplicaMove parse(ClusterImage image, String task) {
-        String[] parts = task.substring(PREFIX.length()).split(" ", -1);
-        Map<String, NodeName> names = new HashMap<>();
-        image.nodes().values().forEach(node -> names.put(String.valueOf(node.number()), node.name()));
-        NodeName from = names.get(parts[1]);
-        NodeName to = names.get(parts[2]);
-        return from == null || to == null ? null : new ReplicaMove(Long.parseLong(parts[0]), from, to);
+        String[] fields = task.substring(PREFIX.length()).split(" ", -1);
+        Map<String, NodeName> nodesByNumber = new HashMap<>();
+        image.nodes().values().forEach(node -> nodesByNumber.put(String.valueOf(node.number()), node.name()));
+        NodeName from = nodesByNumber.get(fields[1]);
+        NodeName to = nodesByNumber.get(fields[2]);
+        return from == null || to == null ? null : new ReplicaMove(Long.parseLong(fields[0]), from, to);
     }
 
     /** The name of its task; null if one of its nodes has left the cluster. Node names may contain the separator. */
-    public @Nullable String task(ClusterImage image) {
+    public @Nullable String taskName(ClusterImage image) {
         ClusterNode source = image.node(from);
         ClusterNode target = image.node(to);
         return source == null || target == null
@@ -57,7 +57,7 @@ public record ReplicaMove(long incarnation, NodeName from, NodeName to) {
         return queue == null || (queue.replica(from) == null && queue.isInSync(to));
     }
 
-    private static SortedMap<String, TaskOwner> startingWith(ClusterImage image, String prefix) {
+    private static SortedMap<String, TaskOwner> tasksWithPrefix(ClusterImage image, String prefix) {
         return image.tasks().subMap(prefix, prefix + Character.MAX_VALUE);
     }
 }

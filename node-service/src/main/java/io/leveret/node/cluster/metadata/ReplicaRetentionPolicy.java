@@ -47,8 +47,8 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
      * having looked at them.
      */
     public boolean mayDeleteUnassigned(long boot) {
-        ClusterNode recorded = image.node(self);
-        return recorded != null && recorded.storeId().equals(storeId) && recorded.boot() == boot;
+        ClusterNode recordedNode = image.node(self);
+        return recordedNode != null && recordedNode.storeId().equals(storeId) && recordedNode.boot() == boot;
     }
 
     /**
@@ -58,55 +58,55 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
      *     or left behind by a forced start
      * @return by generation
      */
-    public Map<Long, Verdict> atStart(List<StoredReplica> stored, boolean isReturning) {
-        ClusterNode recorded = image.node(self);
-        boolean isRecordedStore = recorded != null && recorded.storeId().equals(storeId);
+    public Map<Long, Verdict> verdictsAtStartup(List<StoredReplica> storedReplicas, boolean isReturning) {
+        ClusterNode recordedNode = image.node(self);
+        boolean isRecordedStore = recordedNode != null && recordedNode.storeId().equals(storeId);
         boolean mayMerge = isReturning && new FeatureFlags(image).isEnabled(Feature.DISK_RECOVERY);
-        Map<Long, QueuePlacement> assigned = isRecordedStore ? assigned() : Map.of();
+        Map<Long, QueuePlacement> assigned = isRecordedStore ? assignedQueues() : Map.of();
 
         Map<Long, Verdict> verdicts = new HashMap<>();
-        Set<Long> taken = new HashSet<>();
-        for (StoredReplica each : stored) {
-            QueuePlacement queue = assigned.get(each.generation());
-            if (queue != null && isOf(each, queue)) {
-                verdicts.put(each.generation(), Verdict.KEEP);
-                taken.add(queue.incarnation());
+        Set<Long> claimedIncarnations = new HashSet<>();
+        for (StoredReplica replica : storedReplicas) {
+            QueuePlacement queue = assigned.get(replica.generation());
+            if (queue != null && belongsTo(replica, queue)) {
+                verdicts.put(replica.generation(), Verdict.KEEP);
+                claimedIncarnations.add(queue.incarnation());
             }
         }
         // A node has one replica of a queue, so only the newest can be merged.
-        for (StoredReplica each : stored.stream()
+        for (StoredReplica replica : storedReplicas.stream()
                 .sorted(Comparator.comparingLong(StoredReplica::generation).reversed())
                 .toList()) {
-            QueuePlacement queue = image.placement(each.incarnation());
+            QueuePlacement queue = image.placement(replica.incarnation());
             // A generation that this metadata has not given out, or has given to another queue, is from another
             // history.
-            boolean isOfThisHistory = each.generation() <= image.lastReplica
-                    && !assigned.containsKey(each.generation())
-                    && (queue == null || isOf(each, queue));
-            if (each.messages() == 0 || (isOfThisHistory && isRecordedStore && !isReturning)) {
-                verdicts.putIfAbsent(each.generation(), Verdict.DELETE);
-            } else if (isOfThisHistory && mayMerge && queue != null && taken.add(queue.incarnation())) {
-                verdicts.put(each.generation(), Verdict.MERGE);
+            boolean isFromThisHistory = replica.generation() <= image.lastReplicaGeneration
+                    && !assigned.containsKey(replica.generation())
+                    && (queue == null || belongsTo(replica, queue));
+            if (replica.messages() == 0 || (isFromThisHistory && isRecordedStore && !isReturning)) {
+                verdicts.putIfAbsent(replica.generation(), Verdict.DELETE);
+            } else if (isFromThisHistory && mayMerge && queue != null && claimedIncarnations.add(queue.incarnation())) {
+                verdicts.put(replica.generation(), Verdict.MERGE);
             } else {
-                verdicts.putIfAbsent(each.generation(), Verdict.SET_ASIDE);
+                verdicts.putIfAbsent(replica.generation(), Verdict.SET_ASIDE);
             }
         }
         return verdicts;
     }
 
     /** The queues with a replica on this node, by the generation of that replica. */
-    public Map<Long, QueuePlacement> assigned() {
+    public Map<Long, QueuePlacement> assignedQueues() {
         Map<Long, QueuePlacement> queues = new HashMap<>();
-        for (QueuePlacement each : image.placements().values()) {
-            Replica own = each.replica(self);
-            if (own != null) {
-                queues.put(own.generation(), each);
+        for (QueuePlacement placement : image.placements().values()) {
+            Replica localReplica = placement.replica(self);
+            if (localReplica != null) {
+                queues.put(localReplica.generation(), placement);
             }
         }
         return queues;
     }
 
-    private static boolean isOf(StoredReplica replica, QueuePlacement queue) {
+    private static boolean belongsTo(StoredReplica replica, QueuePlacement queue) {
         return (replica.incarnation() == 0 || replica.incarnation() == queue.incarnation())
                 && (replica.queue() == null || queue.queue().equals(replica.queue()));
     }
@@ -114,11 +114,12 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
     /**
      * The verdict when the node gives up its whole data folder, by a reset or because it belongs to another cluster.
      *
-     * @param isOrdered an operator resets the node. The image is its own, and no longer has it if it has handed its mirrored
+     * @param isOperatorReset an operator resets the node. The image is its own, and no longer has it if it has handed its mirrored
      *     queues over
      */
-    public Verdict atReset(StoredReplica replica, boolean isOrdered) {
-        boolean isElsewhere = isOrdered && !image.isMember(self) && image.placement(replica.incarnation()) != null;
-        return replica.messages() == 0 || isElsewhere ? Verdict.DELETE : Verdict.SET_ASIDE;
+    public Verdict verdictAtReset(StoredReplica replica, boolean isOperatorReset) {
+        boolean isHandedOver =
+                isOperatorReset && !image.isMember(self) && image.placement(replica.incarnation()) != null;
+        return replica.messages() == 0 || isHandedOver ? Verdict.DELETE : Verdict.SET_ASIDE;
     }
 }

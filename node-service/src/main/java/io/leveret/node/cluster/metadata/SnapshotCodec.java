@@ -26,7 +26,7 @@ public final class SnapshotCodec {
 
     private static final int VERSION = 4;
     private static final int VERSION_WITHOUT_ADDRESSES = 3;
-    private static final int VERSION_OF_FORMAT_ONE = 1;
+    private static final int V1_VERSION = 1;
 
     private SnapshotCodec() {}
 
@@ -34,75 +34,75 @@ public final class SnapshotCodec {
         RecordWriter out = new RecordWriter();
         out.putFixedInt(MAGIC);
         out.putByte(VERSION);
-        out.putVar(image.index);
-        out.putVar(image.generation);
-        out.putVar(image.lastNumber);
-        out.putVar(image.lastReplica);
+        out.putVarint(image.index);
+        out.putVarint(image.generation);
+        out.putVarint(image.lastNodeNumber);
+        out.putVarint(image.lastReplicaGeneration);
         out.putFlag(image.isFormed);
         ImageCodec.write(out, image.definitions);
-        out.putVar(image.nodes.size());
+        out.putVarint(image.nodes.size());
         image.nodes.values().forEach(node -> write(out, node));
-        out.putVar(image.placements.size());
+        out.putVarint(image.placements.size());
         image.placements.values().forEach(placement -> write(out, placement));
-        out.putVar(image.transientExchanges.size());
-        image.transientExchanges.forEach((name, declared) -> {
+        out.putVarint(image.transientExchanges.size());
+        image.transientExchanges.forEach((name, declarationIndex) -> {
             out.putText(name.vhost().value());
             out.putText(name.value());
-            out.putVar(declared);
+            out.putVarint(declarationIndex);
         });
-        out.putVar(image.results.size());
+        out.putVarint(image.results.size());
         image.results.forEach((node, client) -> write(out, node, client));
-        out.putVar(image.tasks.size());
+        out.putVarint(image.tasks.size());
         image.tasks.forEach((task, owner) -> {
             out.putText(task);
             out.putText(owner.node().value());
-            out.putVar(owner.boot());
-            out.putVar(owner.since());
+            out.putVarint(owner.boot());
+            out.putVarint(owner.since());
         });
-        out.putVar(image.addresses.size());
-        image.addresses.values().forEach(each -> out.putText(each.toString()));
-        return out.sealed();
+        out.putVarint(image.addresses.size());
+        image.addresses.values().forEach(address -> out.putText(address.toString()));
+        return out.finishWithChecksum();
     }
 
     /** @throws CodecException when the bytes are not an image of a known version */
     public static ClusterImage decode(byte[] bytes) {
-        RecordReader in = RecordReader.ofSealed(bytes);
-        int version = version(in);
+        RecordReader in = RecordReader.ofChecksummed(bytes);
+        int version = readVersion(in);
         if (version != VERSION && version != VERSION_WITHOUT_ADDRESSES) {
             throw CodecException.unknown("a snapshot of version", version);
         }
-        return image(in, version);
+        return readImage(in, version);
     }
 
     /** Whether the bytes are an intact image of format 1. */
-    public static boolean isFormatOne(byte[] bytes) {
+    public static boolean isV1(byte[] bytes) {
         try {
-            return version(RecordReader.ofSealed(bytes)) == VERSION_OF_FORMAT_ONE;
+            return readVersion(RecordReader.ofChecksummed(bytes)) == V1_VERSION;
         } catch (CodecException e) {
             return false;
         }
     }
 
     /** Only a conversion may read these bytes, because the log and the journal beside them must change, too. */
-    public static ClusterImage decodeFormatOne(byte[] bytes) {
-        RecordReader in = RecordReader.ofSealed(bytes);
-        int version = version(in);
-        if (version != VERSION_OF_FORMAT_ONE) {
+    public static ClusterImage decodeV1(byte[] bytes) {
+        RecordReader in = RecordReader.ofChecksummed(bytes);
+        int version = readVersion(in);
+        if (version != V1_VERSION) {
             throw CodecException.unknown("beside files of format 1, a snapshot of version", version);
         }
-        return image(in, version);
+        return readImage(in, version);
     }
 
-    private static int version(RecordReader in) {
+    private static int readVersion(RecordReader in) {
         if (in.getFixedInt() != MAGIC) {
             throw new CodecException("not a metadata image");
         }
         return in.getByte();
     }
 
-    private static ClusterImage image(RecordReader in, int version) {
+    private static ClusterImage readImage(RecordReader in, int version) {
         try {
-            ClusterImage image = fields(in, version);
+            ClusterImage image = readFields(in, version);
             in.expectEnd();
             return image;
         } catch (IllegalArgumentException e) {
@@ -110,38 +110,38 @@ public final class SnapshotCodec {
         }
     }
 
-    private static ClusterImage fields(RecordReader in, int version) {
+    private static ClusterImage readFields(RecordReader in, int version) {
         ClusterEdit edit = new ClusterEdit();
-        edit.index = in.getVar();
+        edit.index = in.getVarint();
         edit.generation = in.getInt();
-        edit.lastNumber = in.getInt();
-        edit.lastReplica = version == VERSION_OF_FORMAT_ONE ? 0 : in.getVar();
+        edit.lastNodeNumber = in.getInt();
+        edit.lastReplicaGeneration = version == V1_VERSION ? 0 : in.getVarint();
         edit.isFormed = in.getFlag();
-        edit.definitions = version == VERSION_OF_FORMAT_ONE ? ImageCodec.readFormatOne(in) : ImageCodec.read(in);
-        for (int left = in.getCount(); left > 0; left--) {
-            edit.put(node(in));
+        edit.definitions = version == V1_VERSION ? ImageCodec.readV1(in) : ImageCodec.read(in);
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
+            edit.put(readNode(in));
         }
-        for (int left = in.getCount(); left > 0; left--) {
-            edit.put(placement(in));
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
+            edit.put(readPlacement(in));
         }
-        for (int left = in.getCount(); left > 0; left--) {
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
             ExchangeName name = new ExchangeName(new VhostName(in.getText()), in.getText());
-            edit.transientExchanges = edit.transientExchanges.plus(name, in.getVar());
+            edit.transientExchanges = edit.transientExchanges.plus(name, in.getVarint());
         }
-        for (int left = in.getCount(); left > 0; left--) {
-            edit.results = edit.results.plus(new NodeName(in.getText()), client(in));
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
+            edit.results = edit.results.plus(new NodeName(in.getText()), readClientResults(in));
         }
-        if (version == VERSION_OF_FORMAT_ONE) {
+        if (version == V1_VERSION) {
             if (edit.index > 0) {
                 V1MetadataRules.renumber(edit);
             }
             return edit.image();
         }
-        for (int left = in.getCount(); left > 0; left--) {
-            edit.tasks =
-                    edit.tasks.plus(in.getText(), new TaskOwner(new NodeName(in.getText()), in.getVar(), in.getVar()));
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
+            edit.tasks = edit.tasks.plus(
+                    in.getText(), new TaskOwner(new NodeName(in.getText()), in.getVarint(), in.getVarint()));
         }
-        for (int left = version == VERSION_WITHOUT_ADDRESSES ? 0 : in.getCount(); left > 0; left--) {
+        for (int remaining = version == VERSION_WITHOUT_ADDRESSES ? 0 : in.getCount(); remaining > 0; remaining--) {
             edit.put(MemberAddress.parse(in.getText()));
         }
         return edit.image();
@@ -152,68 +152,73 @@ public final class SnapshotCodec {
         out.putFixedLong(id.getLeastSignificantBits());
     }
 
-    static UUID uuid(RecordReader in) {
+    static UUID readUuid(RecordReader in) {
         return new UUID(in.getFixedLong(), in.getFixedLong());
     }
 
     private static void write(RecordWriter out, ClusterNode node) {
         out.putText(node.name().value());
-        out.putVar(node.number());
+        out.putVarint(node.number());
         writeUuid(out, node.storeId());
-        out.putVar(node.boot());
+        out.putVarint(node.boot());
         out.putFlag(node.isLive());
         out.putFlag(node.isDraining());
         out.putFlag(node.isWitness());
-        out.putVar(node.upSince());
+        out.putVarint(node.upSince());
     }
 
-    private static ClusterNode node(RecordReader in) {
+    private static ClusterNode readNode(RecordReader in) {
         return new ClusterNode(
                 new NodeName(in.getText()),
                 in.getInt(),
-                uuid(in),
-                in.getVar(),
+                readUuid(in),
+                in.getVarint(),
                 in.getFlag(),
                 in.getFlag(),
                 NodeRole.ofFlag(in.getFlag()),
-                in.getVar());
+                in.getVarint());
     }
 
     private static void write(RecordWriter out, QueuePlacement placement) {
         out.putText(placement.queue().vhost().value());
         out.putText(placement.queue().value());
-        out.putVar(placement.incarnation());
-        out.putVar(placement.epoch());
+        out.putVarint(placement.incarnation());
+        out.putVarint(placement.epoch());
         NodeName leader = placement.leader();
         out.putOptionalText(leader == null ? null : leader.value());
-        out.putVar(placement.version());
+        out.putVarint(placement.version());
         out.putFlag(placement.isOpened());
-        out.putVar(placement.lossyEpoch());
+        out.putVarint(placement.lossyEpoch());
         out.putFlag(placement.isStopped());
-        out.putVar(placement.replicas().size());
-        for (Replica each : placement.replicas()) {
-            out.putText(each.node().value());
-            out.putVar(each.generation());
-            out.putVar(each.leftAt());
-            out.putFlag(each.isInSync());
-            out.putFlag(each.isHolder());
-            out.putFlag(each.isAbandoned());
+        out.putVarint(placement.replicas().size());
+        for (Replica replica : placement.replicas()) {
+            out.putText(replica.node().value());
+            out.putVarint(replica.generation());
+            out.putVarint(replica.leftAt());
+            out.putFlag(replica.isInSync());
+            out.putFlag(replica.isHolder());
+            out.putFlag(replica.isAbandoned());
         }
     }
 
-    private static QueuePlacement placement(RecordReader in) {
+    private static QueuePlacement readPlacement(RecordReader in) {
         QueueName queue = new QueueName(new VhostName(in.getText()), in.getText());
-        long incarnation = in.getVar();
-        long epoch = in.getVar();
+        long incarnation = in.getVarint();
+        long epoch = in.getVarint();
         String leader = in.getOptionalText();
-        long version = in.getVar();
+        long version = in.getVarint();
         boolean isOpened = in.getFlag();
-        long lossyEpoch = in.getVar();
+        long lossyEpoch = in.getVarint();
         boolean isStopped = in.getFlag();
         List<Replica> replicas = new ArrayList<>();
-        for (int left = in.getCount(); left > 0; left--) {
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
             replicas.add(new Replica(
-                    new NodeName(in.getText()), in.getVar(), in.getVar(), in.getFlag(), in.getFlag(), in.getFlag()));
+                    new NodeName(in.getText()),
+                    in.getVarint(),
+                    in.getVarint(),
+                    in.getFlag(),
+                    in.getFlag(),
+                    in.getFlag()));
         }
         return new QueuePlacement(
                 queue,
@@ -230,22 +235,22 @@ public final class SnapshotCodec {
     private static void write(RecordWriter out, NodeName node, ClientResults client) {
         out.putText(node.value());
         writeUuid(out, client.storeId());
-        out.putVar(client.boot());
-        out.putVar(client.floor());
-        out.putVar(client.byNumber().size());
+        out.putVarint(client.boot());
+        out.putVarint(client.floor());
+        out.putVarint(client.byNumber().size());
         client.byNumber().forEach((number, outcome) -> {
-            out.putVar(number);
+            out.putVarint(number);
             writeOutcome(out, outcome);
         });
     }
 
-    private static ClientResults client(RecordReader in) {
-        UUID storeId = uuid(in);
-        long boot = in.getVar();
-        long floor = in.getVar();
+    private static ClientResults readClientResults(RecordReader in) {
+        UUID storeId = readUuid(in);
+        long boot = in.getVarint();
+        long floor = in.getVarint();
         TreePMap<Long, Outcome> byNumber = TreePMap.empty();
-        for (int left = in.getCount(); left > 0; left--) {
-            byNumber = byNumber.plus(in.getVar(), outcome(in));
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
+            byNumber = byNumber.plus(in.getVarint(), readOutcome(in));
         }
         return new ClientResults(storeId, boot, floor, byNumber);
     }
@@ -260,13 +265,13 @@ public final class SnapshotCodec {
         }
     }
 
-    static Outcome outcome(RecordReader in) {
-        return switch (in.getConstant(Outcome.Kind.values())) {
+    static Outcome readOutcome(RecordReader in) {
+        return switch (in.getEnum(Outcome.Kind.values())) {
             case CREATED -> Outcome.CREATED;
             case UPDATED -> Outcome.UPDATED;
             case UNCHANGED -> Outcome.UNCHANGED;
             case DELETED -> Outcome.DELETED;
-            case REFUSED -> Outcome.refused(in.getConstant(RefusalKind.values()), in.getText());
+            case REFUSED -> Outcome.refused(in.getEnum(RefusalKind.values()), in.getText());
         };
     }
 }

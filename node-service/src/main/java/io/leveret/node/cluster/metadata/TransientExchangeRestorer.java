@@ -34,9 +34,9 @@ public final class TransientExchangeRestorer implements MetadataListener {
     /** In the order in which they depend on each other. */
     private final Set<DefinitionChange> pending = new LinkedHashSet<>();
 
-    private @Nullable CompletableFuture<@Nullable Void> restoring;
+    private @Nullable CompletableFuture<@Nullable Void> restoreFuture;
     /** Images before this index may lack what was restored. */
-    private volatile long completeFrom = Long.MIN_VALUE;
+    private volatile long firstCompleteIndex = Long.MIN_VALUE;
 
     private boolean isStarted;
 
@@ -55,67 +55,68 @@ public final class TransientExchangeRestorer implements MetadataListener {
 
     /** Whether the image lacks nothing that is to be restored. */
     public boolean isComplete(ClusterImage image) {
-        return image.index() >= completeFrom;
+        return image.index() >= firstCompleteIndex;
     }
 
     /** Completes when nothing is left to restore. */
     public synchronized CompletionStage<@Nullable Void> whenComplete() {
-        return restoring == null ? CompletableFuture.completedFuture(null) : restoring;
+        return restoreFuture == null ? CompletableFuture.completedFuture(null) : restoreFuture;
     }
 
     @Override
-    public synchronized void changed(ClusterDelta delta, ClusterImage next) {
+    public synchronized void onMetadataChanged(ClusterDelta delta, ClusterImage next) {
         DefinitionsDelta changes = delta.definitions();
         if (!pending.isEmpty()) {
             // Another node was faster. A second declaration could undo a client's later deletion.
-            changes.exchangesDeclared().forEach(each -> pending.remove(new DefinitionChange.DeclareExchange(each)));
+            changes.exchangesDeclared()
+                    .forEach(exchange -> pending.remove(new DefinitionChange.DeclareExchange(exchange)));
             changes.queuesDeclared().stream()
-                    .filter(DelayQueue::isOne)
-                    .forEach(each -> pending.remove(new DefinitionChange.DeclareQueue(each, null)));
-            changes.bindingsAdded().forEach(each -> pending.remove(new DefinitionChange.Bind(each)));
+                    .filter(DelayQueue::isDelayQueue)
+                    .forEach(queue -> pending.remove(new DefinitionChange.DeclareQueue(queue, null)));
+            changes.bindingsAdded().forEach(binding -> pending.remove(new DefinitionChange.Bind(binding)));
         }
         if (delta.nodes().isEmpty() || changes.exchangesDeleted().isEmpty()) {
             return;
         }
         // An early listener still sees the previous image in the store.
-        List<DefinitionChange> undo = undo(store.image(), changes);
-        if (!undo.isEmpty()) {
-            pending.addAll(undo);
-            completeFrom = Long.MAX_VALUE;
-            if (restoring == null) {
-                restoring = new CompletableFuture<>();
+        List<DefinitionChange> restoringChanges = restoringChanges(store.image(), changes);
+        if (!restoringChanges.isEmpty()) {
+            pending.addAll(restoringChanges);
+            firstCompleteIndex = Long.MAX_VALUE;
+            if (restoreFuture == null) {
+                restoreFuture = new CompletableFuture<>();
                 executor.execute(this::restore);
             }
         }
     }
 
     /** The changes that restore the deleted exchanges, except for what went with the queues of the node. */
-    private static List<DefinitionChange> undo(DefinitionsImage before, DefinitionsDelta changes) {
-        DefinitionsImage wanted = new DefinitionChange.DeleteLost(
+    private static List<DefinitionChange> restoringChanges(DefinitionsImage before, DefinitionsDelta changes) {
+        DefinitionsImage desired = new DefinitionChange.DeleteLost(
                         changes.queuesDeleted().stream()
-                                .filter(queue -> !DelayQueue.isOne(queue))
+                                .filter(queue -> !DelayQueue.isDelayQueue(queue))
                                 .map(queue -> queue.name())
                                 .toList(),
                         List.of())
                 .applyTo(before)
                 .image();
-        List<DefinitionChange> undo = new ArrayList<>();
+        List<DefinitionChange> restoringChanges = new ArrayList<>();
         changes.queuesDeleted().stream()
-                .filter(queue -> wanted.queue(queue.name()) != null)
-                .forEach(queue -> undo.add(new DefinitionChange.DeclareQueue(queue, null)));
+                .filter(queue -> desired.queue(queue.name()) != null)
+                .forEach(queue -> restoringChanges.add(new DefinitionChange.DeclareQueue(queue, null)));
         changes.exchangesDeleted().stream()
-                .filter(exchange -> wanted.exchange(exchange.name()) != null)
-                .forEach(exchange -> undo.add(new DefinitionChange.DeclareExchange(exchange)));
+                .filter(exchange -> desired.exchange(exchange.name()) != null)
+                .forEach(exchange -> restoringChanges.add(new DefinitionChange.DeclareExchange(exchange)));
         changes.bindingsRemoved().stream()
-                .filter(wanted::hasBinding)
-                .forEach(binding -> undo.add(new DefinitionChange.Bind(binding)));
-        return undo;
+                .filter(desired::hasBinding)
+                .forEach(binding -> restoringChanges.add(new DefinitionChange.Bind(binding)));
+        return restoringChanges;
     }
 
     private void restore() {
         store.clusterUpToDate()
                 .thenCompose(image -> proposePending())
-                .whenComplete((done, failure) -> executor.execute(() -> onAttemptEnded(failure != null)));
+                .whenComplete((ignored, failure) -> executor.execute(() -> onAttemptFinished(failure != null)));
     }
 
     /** Proposes everything together, so that it shares log entries, and old nodes hardly see an exchange without its bindings. */
@@ -128,7 +129,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
                 .map(change -> propose(change).toCompletableFuture())
                 .toList();
         return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
-                .thenRun(() -> removeSettled(changes, outcomes));
+                .thenRun(() -> removeCompleted(changes, outcomes));
     }
 
     private CompletionStage<Outcome> propose(DefinitionChange change) {
@@ -139,8 +140,10 @@ public final class TransientExchangeRestorer implements MetadataListener {
     }
 
     /** A refused change may have overtaken one that it depends on, so it is given up only after an attempt without progress. */
-    private synchronized void removeSettled(List<DefinitionChange> changes, List<CompletableFuture<Outcome>> outcomes) {
-        boolean hasProgress = outcomes.stream().anyMatch(each -> !each.join().isRefused());
+    private synchronized void removeCompleted(
+            List<DefinitionChange> changes, List<CompletableFuture<Outcome>> outcomes) {
+        boolean hasProgress =
+                outcomes.stream().anyMatch(future -> !future.join().isRefused());
         for (int i = 0; i < changes.size(); i++) {
             if (!hasProgress || !outcomes.get(i).join().isRefused()) {
                 pending.remove(changes.get(i));
@@ -148,16 +151,16 @@ public final class TransientExchangeRestorer implements MetadataListener {
         }
     }
 
-    private void onAttemptEnded(boolean hasFailed) {
+    private void onAttemptFinished(boolean hasFailed) {
         CompletableFuture<@Nullable Void> finished;
         synchronized (this) {
             if (hasFailed || !pending.isEmpty()) {
                 executor.schedule(this::restore, hasFailed ? RETRY_NANOS : 0);
                 return;
             }
-            completeFrom = store.cluster().index();
-            finished = restoring;
-            restoring = null;
+            firstCompleteIndex = store.cluster().index();
+            finished = restoreFuture;
+            restoreFuture = null;
         }
         LOG.info("restored the non-durable exchanges that the rule of an earlier release had deleted");
         if (finished != null) {

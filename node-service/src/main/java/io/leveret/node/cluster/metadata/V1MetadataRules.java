@@ -20,16 +20,16 @@ import java.util.function.Function;
  */
 final class V1MetadataRules {
     /** More than any log of format 1 has entries. */
-    private static final long INDEX_MAX = 1L << 40;
+    private static final long MAX_INDEX = 1L << 40;
 
     private V1MetadataRules() {}
 
     /** @param rules applies a command to the edit */
     static Outcome apply(ClusterEdit edit, ClusterCommand command, Function<ClusterCommand, Outcome> rules) {
-        edit.isFormatOne = true;
-        Outcome outcome = bindsLaterExchange(command)
+        edit.isV1Command = true;
+        Outcome outcome = bindsEventExchange(command)
                 ? Outcome.refused(RefusalKind.NOT_FOUND, "no exchange " + PredeclaredExchanges.EVENTS)
-                : rules.apply(command instanceof Join join ? renumbered(join) : command);
+                : rules.apply(command instanceof Join join ? withNewGenerations(join) : command);
         renumber(edit);
         return outcome;
     }
@@ -39,21 +39,21 @@ final class V1MetadataRules {
         for (ClusterDelta.PlacementChange change : edit.delta().placements()) {
             QueuePlacement placement = change.after();
             if (placement != null) {
-                edit.put(renumbered(placement));
+                edit.put(withNewGenerations(placement));
             }
         }
-        edit.lastReplica = edit.next(0) + INDEX_MAX;
+        edit.lastReplicaGeneration = edit.nextAbove(0) + MAX_INDEX;
     }
 
-    private static QueuePlacement renumbered(QueuePlacement queue) {
+    private static QueuePlacement withNewGenerations(QueuePlacement queue) {
         List<Replica> replicas = queue.replicas().stream()
-                .map(each -> new Replica(
-                        each.node(),
+                .map(replica -> new Replica(
+                        replica.node(),
                         queue.incarnation(),
-                        each.leftAt(),
-                        each.isInSync(),
-                        each.isHolder(),
-                        each.isAbandoned()))
+                        replica.leftAt(),
+                        replica.isInSync(),
+                        replica.isHolder(),
+                        replica.isAbandoned()))
                 .toList();
         return new QueuePlacement(
                 queue.queue(),
@@ -68,23 +68,23 @@ final class V1MetadataRules {
     }
 
     /** The version in a step is stale whenever its generation is, so the same steps take effect. */
-    private static Join renumbered(Join join) {
+    private static Join withNewGenerations(Join join) {
         return new Join(join.steps().stream()
-                .map(each -> new Join.Step(
-                        each.incarnation(), each.node(), each.epoch(), each.version(), each.boot(), each.incarnation()))
+                .map(step -> new Join.Step(
+                        step.incarnation(), step.node(), step.epoch(), step.version(), step.boot(), step.incarnation()))
                 .toList());
     }
 
     /** The exchange for events did not exist yet. */
-    private static boolean bindsLaterExchange(ClusterCommand command) {
+    private static boolean bindsEventExchange(ClusterCommand command) {
         if (!(command instanceof Define define && define.change() instanceof DefinitionChange.Bind bind)) {
             return false;
         }
         BindingDefinition binding = bind.binding();
-        var events =
+        var eventExchange =
                 new BindingDefinition.Destination(BindingDefinition.Kind.EXCHANGE, PredeclaredExchanges.EVENTS.value());
         return binding.source().equals(PredeclaredExchanges.EVENTS)
                 || (binding.vhost().equals(PredeclaredExchanges.EVENTS.vhost())
-                        && binding.destination().equals(events));
+                        && binding.destination().equals(eventExchange));
     }
 }

@@ -25,21 +25,21 @@ import org.jspecify.annotations.Nullable;
  * stay here while the leader changes, and are connected to each new one. Any thread.
  */
 final class ClusterQueue implements QueueHandle {
-    private static final long STATISTICS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+    private static final long STATISTICS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final QueueRoute route;
     private final PublisherOrigins publishers;
     private final OriginSubscriptions subscriptions;
-    private final LeaderQueryClient questions;
+    private final LeaderQueryClient queryClient;
     private final LocalUsage usage;
     private final long deadlineNanos;
 
-    ClusterQueue(QueueRoute route, OriginContext context, RemoteQueueService service, LeaderQueryClient questions) {
+    ClusterQueue(QueueRoute route, OriginContext context, RemoteQueueService service, LeaderQueryClient queryClient) {
         this.route = route;
         this.publishers = new PublisherOrigins(route, context);
         this.usage = new LocalUsage(context.clock);
         this.subscriptions = new OriginSubscriptions(route, context, service, usage);
-        this.questions = questions;
+        this.queryClient = queryClient;
         this.deadlineNanos = context.publishDeadlineNanos;
     }
 
@@ -68,18 +68,18 @@ final class ClusterQueue implements QueueHandle {
     // ---- metadata and links, on the thread that reports the change
 
     /** The placement changed. */
-    void placed(QueuePlacement placement) {
+    void onPlacementChanged(QueuePlacement placement) {
         if (route.update(placement)) {
             connect();
-            if (route.lead().isLost()) {
-                subscriptions.queueLost();
+            if (route.leader().isLost()) {
+                subscriptions.onQueueLost();
             }
         }
     }
 
     /** The link to a node came up or ended. */
-    void linkChanged(NodeName node) {
-        if (node.equals(route.lead().node())) {
+    void onLinkChanged(NodeName node) {
+        if (node.equals(route.leader().node())) {
             connect();
         }
     }
@@ -89,10 +89,10 @@ final class ClusterQueue implements QueueHandle {
         subscriptions.connect();
     }
 
-    void deleted() {
-        route.delete();
-        publishers.queueDeleted();
-        subscriptions.queueDeleted();
+    void onDeleted() {
+        route.markDeleted();
+        publishers.onQueueDeleted();
+        subscriptions.onQueueDeleted();
     }
 
     // ---- publishers
@@ -108,8 +108,8 @@ final class ClusterQueue implements QueueHandle {
     }
 
     @Override
-    public void publishAgain(Publisher publisher, long number, Message message) {
-        publishers.publishAgain(publisher, number, message);
+    public void publishRedelivered(Publisher publisher, long number, Message message) {
+        publishers.republish(publisher, number, message);
     }
 
     @Override
@@ -118,18 +118,18 @@ final class ClusterQueue implements QueueHandle {
     }
 
     @Override
-    public void deadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {
-        publishers.deadLettersSettled(publisher, floor, deadLetters);
+    public void onDeadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {
+        publishers.onDeadLettersSettled(publisher, floor, deadLetters);
     }
 
     @Override
-    public void publisherClosed(Publisher publisher) {
-        publishers.closed(publisher);
+    public void onPublisherClosed(Publisher publisher) {
+        publishers.onPublisherClosed(publisher);
     }
 
-    /** A leader answers a channel of this node. @param from the calling executor */
-    void toOrigin(SerialExecutor from, OriginMessage.ToOrigin message) {
-        publishers.received(from, message);
+    /** A leader answers a channel of this node. @param callerExecutor the calling executor */
+    void dispatchToOrigin(SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
+        publishers.onLeaderMessage(callerExecutor, message);
     }
 
     // ---- consumers
@@ -140,31 +140,31 @@ final class ClusterQueue implements QueueHandle {
     }
 
     @Override
-    public CompletionStage<Long> get(Subscription passive) {
-        return usage.track(() -> subscriptions.get((OriginSubscription) passive));
+    public CompletionStage<Long> get(Subscription passiveSubscription) {
+        return usage.track(() -> subscriptions.get((OriginSubscription) passiveSubscription));
     }
 
     // ---- questions to the leader
 
     @Override
     public CompletionStage<QueueCounts> counts() {
-        return usage.track(() -> questions.ask(route, new LeaderQuery.Counts(), deadlineNanos));
+        return usage.track(() -> queryClient.send(route, new LeaderQuery.Counts(), deadlineNanos));
     }
 
     @Override
-    public CompletionStage<QueueDemand> demand(Runnable whenConsumersLeave) {
-        return questions.ask(route, new LeaderQuery.Demand(whenConsumersLeave), deadlineNanos);
+    public CompletionStage<QueueDemand> demand(Runnable onConsumersGone) {
+        return queryClient.send(route, new LeaderQuery.Demand(onConsumersGone), deadlineNanos);
     }
 
     @Override
     public CompletionStage<Long> purge() {
-        return questions.ask(route, new LeaderQuery.Purge(), deadlineNanos);
+        return queryClient.send(route, new LeaderQuery.Purge(), deadlineNanos);
     }
 
     @Override
     public CompletionStage<@Nullable QueueStatistics> statistics() {
-        return questions
-                .ask(route, new LeaderQuery.Statistics(), STATISTICS_NANOS_MAX)
-                .handle((answer, failure) -> failure == null ? answer : null);
+        return queryClient
+                .send(route, new LeaderQuery.Statistics(), STATISTICS_TIMEOUT_NANOS)
+                .handle((statistics, failure) -> failure == null ? statistics : null);
     }
 }

@@ -47,11 +47,11 @@ public final class ClusterQueueDirectory implements QueueDirectory {
             NodeClock clock,
             long publishDeadlineNanos) {}
 
-    private static final long READY_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long READY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final OriginContext context;
-    private final RemoteQueueService service;
-    private final LeaderQueryClient questions;
+    private final RemoteQueueService remoteService;
+    private final LeaderQueryClient queryClient;
     private final ConcurrentHashMap<QueueName, ClusterQueue> queues = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, ClusterQueue> byIncarnation = new ConcurrentHashMap<>();
 
@@ -60,15 +60,15 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         PeerTransport transport = dependencies.transport();
         this.context = new OriginContext(
                 store, dependencies.replicas(), transport, dependencies.clock(), dependencies.publishDeadlineNanos());
-        this.service = new RemoteQueueService(context, this::toLocalOrigin);
-        this.questions = new LeaderQueryClient(context, dependencies.executor(), this::usage);
-        transport.listen(new LinkListener());
-        transport.register(PeerServiceId.QUEUE_CLIENTS, service);
-        transport.listen(service);
-        dependencies.replicas().answerThrough(this::toOrigin);
-        dependencies.replicas().queryUsageThrough(questions.usage());
-        store.addEarlyListener(this::addNew);
-        store.addListener(this::changed);
+        this.remoteService = new RemoteQueueService(context, this::dispatchToLocalOrigin);
+        this.queryClient = new LeaderQueryClient(context, dependencies.executor(), this::usage);
+        transport.addListener(new LinkListener());
+        transport.register(PeerServiceId.QUEUE_CLIENTS, remoteService);
+        transport.addListener(remoteService);
+        dependencies.replicas().setOriginSink(this::dispatchToOrigin);
+        dependencies.replicas().setUsageSource(queryClient.usageQueries());
+        store.addEarlyListener(this::addNewQueues);
+        store.addListener(this::onMetadataChanged);
         ClusterImage image = store.cluster();
         reload(image);
         // The store may have applied more before the listener was added.
@@ -80,19 +80,19 @@ public final class ClusterQueueDirectory implements QueueDirectory {
 
     /** Limits the state that is kept for pairs of a publisher and a queue. */
     public void limitPublisherState(LongSupplier maxBytes) {
-        context.origins.limit(maxBytes);
+        context.originCache.setMaxBytes(maxBytes);
     }
 
     /** Connects the queues that a node leads again when the link to the node comes up or ends. */
     private final class LinkListener implements PeerListener {
         @Override
-        public void linkUp(PeerLink link) {
-            byIncarnation.values().forEach(each -> each.linkChanged(link.peer()));
+        public void onLinkUp(PeerLink link) {
+            byIncarnation.values().forEach(queue -> queue.onLinkChanged(link.peer()));
         }
 
         @Override
-        public void linkDown(PeerLink link) {
-            byIncarnation.values().forEach(each -> each.linkChanged(link.peer()));
+        public void onLinkDown(PeerLink link) {
+            byIncarnation.values().forEach(queue -> queue.onLinkChanged(link.peer()));
         }
     }
 
@@ -102,15 +102,15 @@ public final class ClusterQueueDirectory implements QueueDirectory {
     }
 
     @Override
-    public CompletionStage<?> ready(QueueName name) {
+    public CompletionStage<?> whenReady(QueueName name) {
         ClusterQueue queue = queues.get(name);
-        if (queue == null || isLedHere(queue)) {
+        if (queue == null || isLedLocally(queue)) {
             return CompletableFuture.completedFuture(null);
         }
         // The leader may apply the metadata later than this thread, and a get would overtake a publish that waits for
         // it.
-        return questions
-                .ask(queue.route(), new LeaderQuery.Counts(), READY_NANOS_MAX)
+        return queryClient
+                .send(queue.route(), new LeaderQuery.Counts(), READY_TIMEOUT_NANOS)
                 .handle((counts, failure) -> null);
     }
 
@@ -120,27 +120,27 @@ public final class ClusterQueueDirectory implements QueueDirectory {
     }
 
     /** Whether a publisher or consumer on this node uses a queue that one of these nodes leads. Visits every queue. */
-    public boolean hasClientsOfLeadersOn(Set<NodeName> nodes) {
+    public boolean usesQueuesLedBy(Set<NodeName> nodes) {
         return byIncarnation.values().stream()
                 .filter(ClusterQueue::hasLocalClients)
-                .map(queue -> queue.route().lead().node())
+                .map(queue -> queue.route().leader().node())
                 .anyMatch(leader -> leader != null && nodes.contains(leader));
     }
 
-    private boolean isLedHere(ClusterQueue queue) {
+    private boolean isLedLocally(ClusterQueue queue) {
         LocalReplica replica = context.replicas.replica(queue.route().incarnation());
         return replica != null && replica.isLeading();
     }
 
     /** A new queue gets its handle before the image shows it. A deleted one loses it afterwards. */
-    private void addNew(ClusterDelta delta, ClusterImage image) {
+    private void addNewQueues(ClusterDelta delta, ClusterImage image) {
         if (delta.isReload() || !delta.nodes().isEmpty()) {
-            context.numbers(NodeNumbers.of(image));
+            context.setNodeNumbers(NodeNumbers.of(image));
         }
         if (delta.isReload()) {
-            image.placements().values().forEach(each -> addIfNew(each, image));
+            image.placements().values().forEach(placement -> addIfNew(placement, image));
         } else {
-            delta.placements().forEach(each -> addIfNew(each.after(), image));
+            delta.placements().forEach(change -> addIfNew(change.after(), image));
         }
     }
 
@@ -150,7 +150,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         }
     }
 
-    private void changed(ClusterDelta delta, ClusterImage image) {
+    private void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         if (delta.isReload()) {
             reload(image);
             return;
@@ -166,31 +166,31 @@ public final class ClusterQueueDirectory implements QueueDirectory {
     }
 
     private void reload(ClusterImage image) {
-        context.numbers(NodeNumbers.of(image));
+        context.setNodeNumbers(NodeNumbers.of(image));
         byIncarnation.keySet().forEach(incarnation -> {
             if (image.placement(incarnation) == null) {
                 remove(incarnation);
             }
         });
-        image.placements().values().forEach(each -> put(each, image));
+        image.placements().values().forEach(placement -> put(placement, image));
     }
 
     private void put(QueuePlacement placement, ClusterImage image) {
-        ClusterQueue known = byIncarnation.get(placement.incarnation());
-        if (known != null) {
-            known.placed(placement);
+        ClusterQueue existing = byIncarnation.get(placement.incarnation());
+        if (existing != null) {
+            existing.onPlacementChanged(placement);
             return;
         }
         QueueDefinition definition = image.definitions().queue(placement.queue());
         boolean isDurable = definition == null || definition.isDurable();
-        ClusterQueue made = byIncarnation.computeIfAbsent(
+        ClusterQueue created = byIncarnation.computeIfAbsent(
                 placement.incarnation(),
                 key -> new ClusterQueue(
-                        new QueueRoute(placement, isDurable, context.self()), context, service, questions));
-        ClusterQueue before = queues.put(placement.queue(), made);
-        if (before != null && before != made) {
-            before.deleted();
-            byIncarnation.remove(before.route().incarnation(), before);
+                        new QueueRoute(placement, isDurable, context.self()), context, remoteService, queryClient));
+        ClusterQueue replaced = queues.put(placement.queue(), created);
+        if (replaced != null && replaced != created) {
+            replaced.onDeleted();
+            byIncarnation.remove(replaced.route().incarnation(), replaced);
         }
     }
 
@@ -198,43 +198,44 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         ClusterQueue queue = byIncarnation.remove(incarnation);
         if (queue != null) {
             queues.remove(queue.name(), queue);
-            queue.deleted();
+            queue.onDeleted();
         }
     }
 
     /** A leader on this node answers a channel of any node. Called on the queue's executor. */
-    private void toOrigin(long incarnation, SerialExecutor from, OriginMessage.ToOrigin message) {
-        NodeName node = context.name(message.channel().node());
+    private void dispatchToOrigin(long incarnation, SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
+        NodeName node = context.nodeName(message.channel().node());
         if (node == null) {
             return;
         }
         if (!node.equals(context.self())) {
-            service.toOrigin(node, incarnation, from, message);
+            remoteService.sendToOrigin(node, incarnation, callerExecutor, message);
         } else if (message.channel().boot() == context.boot()) {
-            toLocalOrigin(incarnation, from, message);
+            dispatchToLocalOrigin(incarnation, callerExecutor, message);
         }
     }
 
-    private void toLocalOrigin(long incarnation, SerialExecutor from, OriginMessage.ToOrigin message) {
+    private void dispatchToLocalOrigin(
+            long incarnation, SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
         ClusterQueue queue = byIncarnation.get(incarnation);
         if (queue != null) {
-            queue.toOrigin(from, message);
+            queue.dispatchToOrigin(callerExecutor, message);
         }
     }
 
     /** The connections with leaders and consumers on other nodes. */
-    RemoteQueueService service() {
-        return service;
+    RemoteQueueService remoteService() {
+        return remoteService;
     }
 
     /** The number of this node. */
-    int selfNumber() {
-        return context.selfNumber();
+    int localNodeNumber() {
+        return context.localNodeNumber();
     }
 
     /** The name of a node, or null for a number that the metadata does not know. */
     @Nullable
     NodeName nameOf(int number) {
-        return context.name(number);
+        return context.nodeName(number);
     }
 }

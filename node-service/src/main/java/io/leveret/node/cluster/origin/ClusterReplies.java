@@ -39,13 +39,13 @@ import org.jspecify.annotations.Nullable;
  * connection that published them. When a link ends, its waiting answers are dropped.
  */
 public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListener {
-    private static final long QUESTION_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long QUERY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final LocalReplies local;
+    private final LocalReplies localReplies;
     private final ClusterQueueDirectory directory;
     private final PeerTransport transport;
-    private final PeerRequests questions;
-    private final ConcurrentMap<Route, ArrayDeque<PendingReply>> waiting = new ConcurrentHashMap<>();
+    private final PeerRequests peerRequests;
+    private final ConcurrentMap<Route, ArrayDeque<PendingReply>> pendingReplies = new ConcurrentHashMap<>();
 
     /**
      * Makes the object and registers it with the transport.
@@ -56,7 +56,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
             ClusterQueueDirectory directory, PeerTransport transport, SerialExecutor executor, Randomness randomness) {
         ClusterReplies replies = new ClusterReplies(directory, transport, executor, randomness);
         transport.register(PeerServiceId.REPLIES, replies);
-        transport.listen(replies);
+        transport.addListener(replies);
         return replies;
     }
 
@@ -64,51 +64,51 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
             ClusterQueueDirectory directory, PeerTransport transport, SerialExecutor executor, Randomness randomness) {
         this.directory = directory;
         this.transport = transport;
-        this.local = new LocalReplies(randomness, directory::selfNumber);
-        this.questions = PeerRequests.register(
+        this.localReplies = new LocalReplies(randomness, directory::localNodeNumber);
+        this.peerRequests = PeerRequests.register(
                 transport,
                 PeerServiceId.REPLY_CHANNELS,
                 executor,
-                (asker, question) -> CompletableFuture.completedFuture(asked(question)));
+                (peer, request) -> CompletableFuture.completedFuture(handleIsOpenQuery(request)));
     }
 
     /** One executor's way through one link. Only this executor uses the queue of waiting answers. */
-    private record Route(PeerLink link, SerialExecutor from) {}
+    private record Route(PeerLink link, SerialExecutor executor) {}
 
     private record PendingReply(Publisher publisher, long number, ReplyAddress to, Message message) {}
 
     @Override
     public ReplyAddress open(ReplyConsumer consumer) {
-        return local.open(consumer);
+        return localReplies.open(consumer);
     }
 
     @Override
     public void close(ReplyAddress address) {
-        local.close(address);
+        localReplies.close(address);
     }
 
-    private boolean isHere(ReplyAddress address) {
-        return address.node() == directory.selfNumber();
+    private boolean isLocal(ReplyAddress address) {
+        return address.node() == directory.localNodeNumber();
     }
 
     @Override
     public void deliver(Publisher publisher, long number, ReplyAddress to, Message message) {
-        if (isHere(to)) {
-            local.deliver(publisher, number, to, message);
+        if (isLocal(to)) {
+            localReplies.deliver(publisher, number, to, message);
             return;
         }
         NodeName node = directory.nameOf(to.node());
         PeerLink link = node == null ? null : transport.link(node);
         if (link == null) {
-            publisher.answered(number, true);
+            publisher.onPublishResult(number, true);
             return;
         }
         Route route = new Route(link, publisher.executor());
         PendingReply reply = new PendingReply(publisher, number, to, message);
-        if (link.isWritable(TrafficClass.CLIENT) && !waiting.containsKey(route)) {
+        if (link.isWritable(TrafficClass.CLIENT) && !pendingReplies.containsKey(route)) {
             send(route, reply);
         } else {
-            waiting.computeIfAbsent(route, key -> new ArrayDeque<>()).add(reply);
+            pendingReplies.computeIfAbsent(route, key -> new ArrayDeque<>()).add(reply);
             // The link may have got credit, or ended, before the answer was added.
             drain(route);
         }
@@ -117,67 +117,67 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
     private static void send(Route route, PendingReply reply) {
         Message message = reply.message();
         route.link()
-                .outbox(route.from())
+                .outbox(route.executor())
                 .send(
                         TrafficClass.CLIENT,
                         PeerServiceId.REPLIES,
                         RemoteFrame.replyHead(reply.to(), message),
                         ByteBuffer.wrap(message.header()),
                         ByteBuffer.wrap(message.body()));
-        reply.publisher().answered(reply.number(), true);
+        reply.publisher().onPublishResult(reply.number(), true);
     }
 
     /** Sends what the link has credit for. On the route's executor. */
     private void drain(Route route) {
-        ArrayDeque<PendingReply> queue = waiting.get(route);
+        ArrayDeque<PendingReply> queue = pendingReplies.get(route);
         if (queue == null) {
             return;
         }
         while (!queue.isEmpty()) {
             if (!route.link().isOpen()) {
                 PendingReply dropped = queue.remove();
-                dropped.publisher().answered(dropped.number(), true);
+                dropped.publisher().onPublishResult(dropped.number(), true);
             } else if (route.link().isWritable(TrafficClass.CLIENT)) {
                 send(route, queue.remove());
             } else {
                 return;
             }
         }
-        waiting.remove(route);
+        pendingReplies.remove(route);
     }
 
     private void drainAll(PeerLink link) {
-        waiting.keySet().stream()
+        pendingReplies.keySet().stream()
                 .filter(route -> route.link().equals(link))
-                .forEach(route -> route.from().execute(() -> drain(route)));
+                .forEach(route -> route.executor().execute(() -> drain(route)));
     }
 
     @Override
-    public void writable(PeerLink link, TrafficClass trafficClass) {
+    public void onWritable(PeerLink link, TrafficClass trafficClass) {
         if (trafficClass == TrafficClass.CLIENT) {
             drainAll(link);
         }
     }
 
     @Override
-    public void linkDown(PeerLink link) {
+    public void onLinkDown(PeerLink link) {
         drainAll(link);
     }
 
     @Override
-    public boolean releasesItself() {
+    public boolean releasesCreditManually() {
         return true;
     }
 
     @Override
-    public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer in) {
+    public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in) {
         int bytes = in.remaining();
-        ReplyConsumer consumer = local.find(RemoteFrame.replyAddress(directory.selfNumber(), in));
+        ReplyConsumer consumer = localReplies.find(RemoteFrame.readReplyAddress(directory.localNodeNumber(), in));
         if (consumer == null) {
             link.release(trafficClass, bytes);
             return;
         }
-        Message message = RemoteFrame.message(in).message();
+        Message message = RemoteFrame.readMessage(in).message();
         link.executor().handOver(consumer.executor(), () -> {
             consumer.deliver(message);
             link.release(trafficClass, bytes);
@@ -186,20 +186,20 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
 
     @Override
     public CompletionStage<Boolean> isOpen(ReplyAddress address) {
-        if (isHere(address)) {
-            return local.isOpen(address);
+        if (isLocal(address)) {
+            return localReplies.isOpen(address);
         }
         @Nullable NodeName node = directory.nameOf(address.node());
         return node == null
                 ? CompletableFuture.completedFuture(false)
-                : questions
-                        .ask(node, RemoteFrame.replyQuestion(address), QUESTION_NANOS_MAX)
-                        .thenApply(answer -> answer instanceof PeerResponse.Success answered
-                                && answered.payload().get() == 1);
+                : peerRequests
+                        .request(node, RemoteFrame.replyChannelQuery(address), QUERY_TIMEOUT_NANOS)
+                        .thenApply(response -> response instanceof PeerResponse.Success success
+                                && success.payload().get() == 1);
     }
 
-    private ByteBuffer asked(ByteBuffer question) {
-        boolean isThere = local.find(RemoteFrame.replyAddress(directory.selfNumber(), question)) != null;
-        return ByteBuffer.allocate(1).put((byte) (isThere ? 1 : 0)).flip();
+    private ByteBuffer handleIsOpenQuery(ByteBuffer request) {
+        boolean isOpen = localReplies.find(RemoteFrame.readReplyAddress(directory.localNodeNumber(), request)) != null;
+        return ByteBuffer.allocate(1).put((byte) (isOpen ? 1 : 0)).flip();
     }
 }

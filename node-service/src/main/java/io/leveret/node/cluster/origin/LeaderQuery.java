@@ -19,65 +19,65 @@ import org.jspecify.annotations.Nullable;
  */
 sealed interface LeaderQuery<T> {
     /** Answers the question, on the queue's executor. */
-    T ask(QueueLeader leader);
+    T execute(QueueLeader leader);
 
     /**
      * Whether the question counts as a use of the queue. If so, it gets no answer while an unused queue is being
      * deleted.
      */
-    default boolean isUse() {
+    default boolean countsAsUse() {
         return true;
     }
 
-    byte number();
+    byte typeCode();
 
     /** Encodes the question for the leader of this epoch. */
-    default ByteBuffer request(long incarnation, long epoch) {
+    default ByteBuffer encodeRequest(long incarnation, long epoch) {
         return ByteBuffer.allocate(17)
-                .put(number())
+                .put(typeCode())
                 .putLong(incarnation)
                 .putLong(epoch)
                 .flip();
     }
 
-    ByteBuffer write(T answer);
+    ByteBuffer encodeResponse(T response);
 
-    T read(ByteBuffer in);
+    T decodeResponse(ByteBuffer in);
 
     /** The question of this number. */
-    static LeaderQuery<?> of(byte number) {
-        return switch (number) {
+    static LeaderQuery<?> of(byte typeCode) {
+        return switch (typeCode) {
             case 1 -> new Counts();
             case 2 -> new Purge();
             case 3 -> new Statistics();
             case 4 -> new Demand(null);
-            default -> throw new IllegalArgumentException("question " + number);
+            default -> throw new IllegalArgumentException("question " + typeCode);
         };
     }
 
     /** Counts messages and consumers. */
     record Counts() implements LeaderQuery<QueueCounts> {
         @Override
-        public QueueCounts ask(QueueLeader leader) {
+        public QueueCounts execute(QueueLeader leader) {
             return leader.counts();
         }
 
         @Override
-        public byte number() {
+        public byte typeCode() {
             return 1;
         }
 
         @Override
-        public ByteBuffer write(QueueCounts answer) {
+        public ByteBuffer encodeResponse(QueueCounts response) {
             return ByteBuffer.allocate(20)
-                    .putLong(answer.ready())
-                    .putLong(answer.unacked())
-                    .putInt(answer.consumers())
+                    .putLong(response.ready())
+                    .putLong(response.unacked())
+                    .putInt(response.consumers())
                     .flip();
         }
 
         @Override
-        public QueueCounts read(ByteBuffer in) {
+        public QueueCounts decodeResponse(ByteBuffer in) {
             return new QueueCounts(in.getLong(), in.getLong(), in.getInt());
         }
     }
@@ -88,112 +88,117 @@ sealed interface LeaderQuery<T> {
      */
     record Purge() implements LeaderQuery<Long> {
         @Override
-        public Long ask(QueueLeader leader) {
+        public Long execute(QueueLeader leader) {
             return leader.purge();
         }
 
         @Override
-        public byte number() {
+        public byte typeCode() {
             return 2;
         }
 
         @Override
-        public ByteBuffer write(Long answer) {
-            return ByteBuffer.allocate(8).putLong(answer).flip();
+        public ByteBuffer encodeResponse(Long response) {
+            return ByteBuffer.allocate(8).putLong(response).flip();
         }
 
         @Override
-        public Long read(ByteBuffer in) {
+        public Long decodeResponse(ByteBuffer in) {
             return in.getLong();
         }
     }
 
     /** Whether consumers wait for messages. The callback does not travel to another node. */
-    record Demand(@Nullable Runnable whenConsumersLeave) implements LeaderQuery<QueueDemand> {
+    record Demand(@Nullable Runnable onConsumersGone) implements LeaderQuery<QueueDemand> {
         @Override
-        public QueueDemand ask(QueueLeader leader) {
-            return leader.demand(whenConsumersLeave);
+        public QueueDemand execute(QueueLeader leader) {
+            return leader.demand(onConsumersGone);
         }
 
         @Override
-        public boolean isUse() {
+        public boolean countsAsUse() {
             return false;
         }
 
         @Override
-        public byte number() {
+        public byte typeCode() {
             return 4;
         }
 
         @Override
-        public ByteBuffer write(QueueDemand answer) {
+        public ByteBuffer encodeResponse(QueueDemand response) {
             return ByteBuffer.allocate(13)
-                    .putLong(answer.ready())
-                    .putInt(answer.consumers())
-                    .put((byte) (answer.hasRoom() ? 1 : 0))
+                    .putLong(response.ready())
+                    .putInt(response.consumers())
+                    .put((byte) (response.hasCapacity() ? 1 : 0))
                     .flip();
         }
 
         @Override
-        public QueueDemand read(ByteBuffer in) {
+        public QueueDemand decodeResponse(ByteBuffer in) {
             return new QueueDemand(in.getLong(), in.getInt(), in.get() != 0);
         }
     }
 
     /** The figures that listings show. */
     record Statistics() implements LeaderQuery<QueueStatistics> {
-        private static final int FIGURES = 19;
+        private static final int LONG_FIELD_COUNT = 19;
         private static final long NO_TIMESTAMP = Long.MIN_VALUE;
 
         @Override
-        public QueueStatistics ask(QueueLeader leader) {
+        public QueueStatistics execute(QueueLeader leader) {
             return leader.statistics();
         }
 
         @Override
-        public boolean isUse() {
+        public boolean countsAsUse() {
             return false;
         }
 
         @Override
-        public byte number() {
+        public byte typeCode() {
             return 3;
         }
 
         @Override
-        public ByteBuffer write(QueueStatistics answer) {
-            int size = FIGURES * 8 + 4;
-            for (ConsumerStatistics each : answer.consumers()) {
+        public ByteBuffer encodeResponse(QueueStatistics response) {
+            int size = LONG_FIELD_COUNT * 8 + 4;
+            for (ConsumerStatistics statistics : response.consumers()) {
                 size += 12
-                        + 3 * (each.consumerId().length() + each.consumerTag().length());
+                        + 3
+                                * (statistics.consumerId().length()
+                                        + statistics.consumerTag().length());
             }
             ByteBuffer out = ByteBuffer.allocate(size);
-            out.putLong(answer.ready()).putLong(answer.unacked());
-            out.putLong(answer.readyBytes()).putLong(answer.unackedBytes());
-            out.putLong(answer.messagesInMemory()).putLong(answer.bytesInMemory());
-            out.putLong(answer.persistentMessages())
-                    .putLong(answer.deadLettering())
-                    .putLong(answer.persistentBytes());
-            out.putLong(answer.published()).putLong(answer.delivered()).putLong(answer.deliveredNoAck());
-            out.putLong(answer.got()).putLong(answer.gotNoAck());
-            out.putLong(answer.acked()).putLong(answer.redelivered()).putLong(answer.idleSinceMillis());
-            Long head = answer.headTimestamp();
-            out.putLong(head == null ? NO_TIMESTAMP : head).putLong(answer.isServed() ? 1 : 0);
-            out.putInt(answer.consumers().size());
-            for (ConsumerStatistics each : answer.consumers()) {
-                text(out, each.consumerId());
-                text(out, each.consumerTag());
-                out.put((byte) ((each.isNoAck() ? 1 : 0) | (each.isExclusive() ? 2 : 0) | (each.isActive() ? 4 : 0)));
-                out.putInt(each.prefetch());
+            out.putLong(response.ready()).putLong(response.unacked());
+            out.putLong(response.readyBytes()).putLong(response.unackedBytes());
+            out.putLong(response.messagesInMemory()).putLong(response.bytesInMemory());
+            out.putLong(response.persistentMessages())
+                    .putLong(response.pendingDeadLetters())
+                    .putLong(response.persistentBytes());
+            out.putLong(response.published()).putLong(response.delivered()).putLong(response.deliveredNoAck());
+            out.putLong(response.gets()).putLong(response.getsNoAck());
+            out.putLong(response.acked()).putLong(response.redelivered()).putLong(response.idleSinceMillis());
+            Long headTimestamp = response.headTimestamp();
+            out.putLong(headTimestamp == null ? NO_TIMESTAMP : headTimestamp)
+                    .putLong(response.consumersKeepUp() ? 1 : 0);
+            out.putInt(response.consumers().size());
+            for (ConsumerStatistics statistics : response.consumers()) {
+                text(out, statistics.consumerId());
+                text(out, statistics.consumerTag());
+                out.put((byte) ((statistics.isNoAck() ? 1 : 0)
+                        | (statistics.isExclusive() ? 2 : 0)
+                        | (statistics.isActive() ? 4 : 0)));
+                out.putInt(statistics.prefetch());
             }
             return out.flip();
         }
 
         @Override
-        public QueueStatistics read(ByteBuffer in) {
-            long[] figures = new long[FIGURES];
-            for (int i = 0; i < FIGURES; i++) {
-                figures[i] = in.getLong();
+        public QueueStatistics decodeResponse(ByteBuffer in) {
+            long[] values = new long[LONG_FIELD_COUNT];
+            for (int i = 0; i < LONG_FIELD_COUNT; i++) {
+                values[i] = in.getLong();
             }
             int count = in.getInt();
             List<ConsumerStatistics> consumers = new ArrayList<>();
@@ -205,25 +210,25 @@ sealed interface LeaderQuery<T> {
                         id, tag, (flags & 1) != 0, (flags & 2) != 0, in.getInt(), (flags & 4) != 0));
             }
             return new QueueStatistics(
-                    figures[0],
-                    figures[1],
-                    figures[2],
-                    figures[3],
-                    figures[4],
-                    figures[5],
-                    figures[6],
-                    figures[7],
-                    figures[8],
-                    figures[9],
-                    figures[10],
-                    figures[11],
-                    figures[12],
-                    figures[13],
-                    figures[14],
-                    figures[15],
-                    figures[16],
-                    figures[17] == NO_TIMESTAMP ? null : figures[17],
-                    figures[18] != 0,
+                    values[0],
+                    values[1],
+                    values[2],
+                    values[3],
+                    values[4],
+                    values[5],
+                    values[6],
+                    values[7],
+                    values[8],
+                    values[9],
+                    values[10],
+                    values[11],
+                    values[12],
+                    values[13],
+                    values[14],
+                    values[15],
+                    values[16],
+                    values[17] == NO_TIMESTAMP ? null : values[17],
+                    values[18] != 0,
                     consumers);
         }
 

@@ -25,140 +25,145 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderQueryClient {
     /** The pause before the second attempt. It doubles with each further one, up to the longest. */
-    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final String NOT_LEADER = "not the leader";
-    private static final String ENDING = "about to be deleted";
+    private static final String BEING_DELETED = "about to be deleted";
 
     private final OriginContext context;
     private final PeerRequests requests;
     private final SerialExecutor executor;
-    private final UsageQueries usage;
+    private final UsageQueries usageQueries;
 
     LeaderQueryClient(OriginContext context, SerialExecutor executor, LongFunction<@Nullable LocalUsage> localUsage) {
         this.context = context;
         this.executor = executor;
-        this.requests = PeerRequests.register(context.transport, PeerServiceId.QUEUE_QUESTIONS, executor, this::asked);
-        this.usage = new UsageQueries(context, executor, requests, localUsage);
+        this.requests =
+                PeerRequests.register(context.transport, PeerServiceId.QUEUE_QUESTIONS, executor, this::handleRequest);
+        this.usageQueries = new UsageQueries(context, executor, requests, localUsage);
     }
 
     /** The queries of leaders to all nodes, which share the link service. */
-    UsageQueries usage() {
-        return usage;
+    UsageQueries usageQueries() {
+        return usageQueries;
     }
 
     /** Any thread. The stage fails with {@link QueueUnavailableException} when there is no answer within the time. */
-    <T> CompletionStage<T> ask(QueueRoute queue, LeaderQuery<T> question, long timeNanos) {
-        RetryingQuery<T> attempts = new RetryingQuery<>(queue, question, context.clock.nanoTime() + timeNanos);
-        executor.run(attempts::next);
-        return attempts.result;
+    <T> CompletionStage<T> send(QueueRoute route, LeaderQuery<T> query, long timeoutNanos) {
+        RetryingQuery<T> retryingQuery = new RetryingQuery<>(route, query, context.clock.nanoTime() + timeoutNanos);
+        executor.run(retryingQuery::attempt);
+        return retryingQuery.result;
     }
 
     /** One question, until it has an answer. */
     private final class RetryingQuery<T> {
-        private final QueueRoute queue;
-        private final LeaderQuery<T> question;
+        private final QueueRoute route;
+        private final LeaderQuery<T> query;
         private final long deadline;
         private final CompletableFuture<T> result = new CompletableFuture<>();
-        private long pauseNanos = PAUSE_NANOS_MIN;
+        private long backoffNanos = MIN_BACKOFF_NANOS;
 
-        RetryingQuery(QueueRoute queue, LeaderQuery<T> question, long deadline) {
-            this.queue = queue;
-            this.question = question;
+        RetryingQuery(QueueRoute route, LeaderQuery<T> query, long deadline) {
+            this.route = route;
+            this.query = query;
             this.deadline = deadline;
         }
 
-        private void next() {
-            LeaderAndEpoch lead = queue.lead();
-            long left = deadline - context.clock.nanoTime();
-            if (queue.isDeleted() || lead.isLost() || left <= 0) {
-                result.completeExceptionally(queue.unavailable());
-            } else if (lead.node() == null) {
-                again();
-            } else if (lead.node().equals(context.self())) {
-                askHere(queue.incarnation(), lead.epoch(), question).whenComplete((answer, failure) -> {
-                    if (failure == null) {
-                        result.complete(answer);
-                    } else {
-                        refused(String.valueOf(failure.getMessage()));
-                    }
-                });
+        private void attempt() {
+            LeaderAndEpoch currentLeader = route.leader();
+            long remainingNanos = deadline - context.clock.nanoTime();
+            if (route.isDeleted() || currentLeader.isLost() || remainingNanos <= 0) {
+                result.completeExceptionally(route.unavailableError());
+            } else if (currentLeader.node() == null) {
+                scheduleRetry();
+            } else if (currentLeader.node().equals(context.self())) {
+                executeLocally(route.incarnation(), currentLeader.epoch(), query)
+                        .whenComplete((response, failure) -> {
+                            if (failure == null) {
+                                result.complete(response);
+                            } else {
+                                onRefused(String.valueOf(failure.getMessage()));
+                            }
+                        });
             } else {
                 // A purge may wait behind publishes, and a repeated one would report the wrong count.
-                boolean isPurge = question instanceof LeaderQuery.Purge;
-                ask(lead.node(), lead.epoch(), isPurge ? left : Math.min(left, ANSWER_NANOS_MAX));
+                boolean isPurge = query instanceof LeaderQuery.Purge;
+                sendRemote(
+                        currentLeader.node(),
+                        currentLeader.epoch(),
+                        isPurge ? remainingNanos : Math.min(remainingNanos, RESPONSE_TIMEOUT_NANOS));
             }
         }
 
-        private void ask(NodeName leader, long epoch, long timeNanos) {
-            ByteBuffer payload = question.request(queue.incarnation(), epoch);
-            requests.ask(leader, payload, timeNanos).thenAccept(answer -> {
-                if (answer instanceof PeerResponse.Success answered) {
-                    result.complete(question.read(answered.payload()));
-                } else if (answer instanceof PeerResponse.Refused refused) {
-                    refused(refused.reason());
+        private void sendRemote(NodeName leader, long epoch, long timeoutNanos) {
+            ByteBuffer payload = query.encodeRequest(route.incarnation(), epoch);
+            requests.request(leader, payload, timeoutNanos).thenAccept(response -> {
+                if (response instanceof PeerResponse.Success success) {
+                    result.complete(query.decodeResponse(success.payload()));
+                } else if (response instanceof PeerResponse.Refused refused) {
+                    onRefused(refused.reason());
                 } else {
-                    again();
+                    scheduleRetry();
                 }
             });
         }
 
-        private void refused(String reason) {
-            if (reason.endsWith(NOT_LEADER) || reason.endsWith(ENDING)) {
+        private void onRefused(String reason) {
+            if (reason.endsWith(NOT_LEADER) || reason.endsWith(BEING_DELETED)) {
                 // The leader knows something that this node may hear of only half a second later, unless it asks.
                 context.catchUp();
-                again();
+                scheduleRetry();
             } else {
                 result.completeExceptionally(new QueueUnavailableException(reason));
             }
         }
 
-        private void again() {
-            executor.schedule(this::next, pauseNanos);
-            pauseNanos = Math.min(PAUSE_NANOS_MAX, 2 * pauseNanos);
+        private void scheduleRetry() {
+            executor.schedule(this::attempt, backoffNanos);
+            backoffNanos = Math.min(MAX_BACKOFF_NANOS, 2 * backoffNanos);
         }
     }
 
-    private <T> CompletionStage<T> askHere(long incarnation, long epoch, LeaderQuery<T> question) {
+    private <T> CompletionStage<T> executeLocally(long incarnation, long epoch, LeaderQuery<T> query) {
         @Nullable LocalReplica replica = context.replicas.replica(incarnation);
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        CompletableFuture<T> response = new CompletableFuture<>();
         if (replica == null) {
-            answer.completeExceptionally(new QueueUnavailableException(NOT_LEADER));
-            return answer;
+            response.completeExceptionally(new QueueUnavailableException(NOT_LEADER));
+            return response;
         }
         Runnable respond = () -> {
-            @Nullable Leadership leadership = replica.leading(epoch);
-            @Nullable String outOfService = replica.outOfService();
-            if (outOfService != null) {
-                answer.completeExceptionally(new QueueUnavailableException(outOfService));
+            @Nullable Leadership leadership = replica.leadership(epoch);
+            @Nullable String outOfServiceReason = replica.unavailableReason();
+            if (outOfServiceReason != null) {
+                response.completeExceptionally(new QueueUnavailableException(outOfServiceReason));
             } else if (leadership == null) {
-                answer.completeExceptionally(new QueueUnavailableException(NOT_LEADER));
-            } else if (leadership.isEnding() && question.isUse()) {
-                answer.completeExceptionally(new QueueUnavailableException(ENDING));
+                response.completeExceptionally(new QueueUnavailableException(NOT_LEADER));
+            } else if (leadership.isDeletionPending() && query.countsAsUse()) {
+                response.completeExceptionally(new QueueUnavailableException(BEING_DELETED));
             } else {
-                if (question.isUse()) {
+                if (query.countsAsUse()) {
                     leadership.onDeclared();
                 }
-                answer.complete(question.ask(leadership.queue()));
+                response.complete(query.execute(leadership.queue()));
             }
         };
         // Not at once, even on the same loop: what others have told the leader before comes first.
-        replica.executor().execute(question.isUse() ? () -> replica.afterPublishes(respond) : respond);
-        return answer;
+        replica.executor().execute(query.countsAsUse() ? () -> replica.runAfterPublishes(respond) : respond);
+        return response;
     }
 
-    private CompletionStage<ByteBuffer> asked(NodeName asker, ByteBuffer payload) {
-        byte kind = payload.get();
-        if (kind == UsageQueries.KIND) {
-            return CompletableFuture.completedFuture(usage.respond(payload));
+    private CompletionStage<ByteBuffer> handleRequest(NodeName peer, ByteBuffer payload) {
+        byte typeCode = payload.get();
+        if (typeCode == UsageQueries.TYPE_CODE) {
+            return CompletableFuture.completedFuture(usageQueries.respond(payload));
         }
-        LeaderQuery<?> question = LeaderQuery.of(kind);
-        return answered(payload.getLong(), payload.getLong(), question);
+        LeaderQuery<?> query = LeaderQuery.of(typeCode);
+        return executeAndEncode(payload.getLong(), payload.getLong(), query);
     }
 
-    private <T> CompletionStage<ByteBuffer> answered(long incarnation, long epoch, LeaderQuery<T> question) {
-        return askHere(incarnation, epoch, question).thenApply(question::write);
+    private <T> CompletionStage<ByteBuffer> executeAndEncode(long incarnation, long epoch, LeaderQuery<T> query) {
+        return executeLocally(incarnation, epoch, query).thenApply(query::encodeResponse);
     }
 }

@@ -15,33 +15,33 @@ interface LeaderSession {
      * Asks for the message ids of the deliveries. The leader tells those of all unsettled deliveries, then number 0,
      * and from then on the id before each delivery.
      */
-    void identify();
+    void requestMessageIds();
 
     void settle(long from, long to, Settlement settlement);
 
     /** Returns a delivery that did not reach the client. */
-    void giveBack(long number);
+    void returnUndelivered(long number);
 
-    void limit(int unsettledMax);
+    void setMaxUnsettled(int maxUnsettled);
 
     void pause();
 
     void resume();
 
     /** Asks for one message. The request number comes back with the answer. */
-    void get(long request);
+    void get(long requestId);
 
     /**
      * Stops further deliveries. Those up to the last one that was seen may still be settled. The leader takes the later ones
      * back.
      */
-    void cancel(long seen);
+    void cancel(long lastSeen);
 
     /** Ends the session. The leader requeues unsettled deliveries. */
     void close();
 
     /** Announces that the consumer is about to leave only because its node has no majority. */
-    void interrupt();
+    void reportInterruption();
 
     /** Whether the leader is on another node, and must be told when the subscriber cannot take more. */
     boolean isRemote();

@@ -8,29 +8,29 @@ import io.leveret.node.broker.queue.Subscriber.CancelReason;
  * calls of an earlier session may still arrive after the next one has begun.
  */
 interface LeaderSessionListener {
-    void opened(LeaderSession session);
+    void onOpened(LeaderSession session);
 
     /** The leader refuses for good: another consumer is exclusive, or this one wants to be. */
-    void refused(LeaderSession session, String reason);
+    void onRefused(LeaderSession session, String reason);
 
     /** The node does not lead the queue in that epoch. The session has ended. */
-    void notLeader(LeaderSession session);
+    void onNotLeader(LeaderSession session);
 
-    void delivered(LeaderSession session, long number, Message message, boolean isRedelivered);
+    void onDelivery(LeaderSession session, long number, Message message, boolean isRedelivered);
 
     /**
      * Tells the message id of a delivery, earlier or next.
      *
      * @param number of the delivery; 0 when the ids of all earlier deliveries have been told
      */
-    void identified(LeaderSession session, long number, long epoch, long index);
+    void onMessageId(LeaderSession session, long number, long epoch, long index);
 
-    void cancelled(LeaderSession session, CancelReason reason);
+    void onCancelled(LeaderSession session, CancelReason reason);
 
     /**
      * Answers a get. The message, if there was one, has just been delivered.
      *
      * @param remaining messages left in the queue, or -1 when it was empty
      */
-    void got(LeaderSession session, long request, long remaining);
+    void onGetCompleted(LeaderSession session, long requestId, long remaining);
 }

@@ -30,8 +30,8 @@ final class LinkScheduler {
 
     private final BooleanSupplier isWritable;
     private final AtomicLong lastTicket = new AtomicLong();
-    private final PriorityQueue<Entry> waiting = new PriorityQueue<>(
-            Comparator.<Entry, Boolean>comparing(each -> !each.isSparse()).thenComparingLong(Entry::ticket));
+    private final PriorityQueue<Entry> waiters = new PriorityQueue<>(
+            Comparator.<Entry, Boolean>comparing(entry -> !entry.isSparse()).thenComparingLong(Entry::ticket));
 
     private int runningTurns;
     private volatile boolean hasOverdraft;
@@ -46,9 +46,9 @@ final class LinkScheduler {
     }
 
     /** @param isSparse whether the waiter has little to send */
-    void await(Waiter waiter, boolean isSparse, long ticket) {
+    void enqueue(Waiter waiter, boolean isSparse, long ticket) {
         synchronized (this) {
-            waiting.add(new Entry(waiter, isSparse, ticket));
+            waiters.add(new Entry(waiter, isSparse, ticket));
         }
         resumeNext(); // the link may have become writable meanwhile
     }
@@ -75,15 +75,15 @@ final class LinkScheduler {
     }
 
     private synchronized List<Waiter> pollNext() {
-        if (runningTurns > 0 || waiting.isEmpty() || !isWritable.getAsBoolean()) {
+        if (runningTurns > 0 || waiters.isEmpty() || !isWritable.getAsBoolean()) {
             return List.of();
         }
         List<Waiter> next = new ArrayList<>();
         Entry entry;
         do {
-            entry = waiting.remove();
+            entry = waiters.remove();
             next.add(entry.waiter());
-        } while (entry.isSparse() && !waiting.isEmpty());
+        } while (entry.isSparse() && !waiters.isEmpty());
         hasOverdraft = true;
         runningTurns = next.size();
         return next;

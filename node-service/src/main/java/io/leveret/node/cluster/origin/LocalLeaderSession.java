@@ -22,9 +22,9 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     private final LeaderSessionListener listener;
     private final Subscriber subscriber;
     private final SubscriptionOptions options;
-    private final SerialExecutor here;
-    private final SerialExecutor there;
-    private final boolean wantsIds;
+    private final SerialExecutor subscriberExecutor;
+    private final SerialExecutor queueExecutor;
+    private final boolean needsMessageIds;
     /** Null before the opening and after the end. Used on the queue's executor only. */
     private @Nullable LeaderSubscription subscription;
 
@@ -34,74 +34,74 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
         this.listener = origin;
         this.subscriber = origin.subscriber();
         this.options = origin.options();
-        this.here = subscriber.executor();
-        this.there = replica.executor();
-        this.wantsIds = subscriber.wantsIds();
+        this.subscriberExecutor = subscriber.executor();
+        this.queueExecutor = replica.executor();
+        this.needsMessageIds = subscriber.needsMessageIds();
     }
 
-    private void toLeader(Runnable task) {
-        if (here.loop() == there.loop()) {
-            there.run(task);
+    private void runOnLeader(Runnable task) {
+        if (subscriberExecutor.loop() == queueExecutor.loop()) {
+            queueExecutor.run(task);
         } else {
-            here.handOver(there, task);
+            subscriberExecutor.handOver(queueExecutor, task);
         }
     }
 
-    private void toOrigin(Runnable task) {
-        if (here.loop() == there.loop()) {
-            here.run(task);
+    private void runOnOrigin(Runnable task) {
+        if (subscriberExecutor.loop() == queueExecutor.loop()) {
+            subscriberExecutor.run(task);
         } else {
-            there.handOver(here, task);
+            queueExecutor.handOver(subscriberExecutor, task);
         }
     }
 
-    private void withSubscription(Consumer<LeaderSubscription> act) {
-        toLeader(() -> {
+    private void withSubscription(Consumer<LeaderSubscription> action) {
+        runOnLeader(() -> {
             if (subscription != null) {
-                act.accept(subscription);
+                action.accept(subscription);
             }
         });
     }
 
     @Override
     public void open() {
-        toLeader(() -> {
-            Leadership leadership = replica.leading(epoch);
+        runOnLeader(() -> {
+            Leadership leadership = replica.leadership(epoch);
             if (leadership == null) {
-                toOrigin(() -> listener.notLeader(this));
+                runOnOrigin(() -> listener.onNotLeader(this));
                 return;
             }
             try {
                 subscription = leadership.queue().subscribe(this, options);
-                toOrigin(() -> listener.opened(this));
+                runOnOrigin(() -> listener.onOpened(this));
             } catch (SubscriptionRefusedException e) {
                 String reason = String.valueOf(e.getMessage());
-                toOrigin(() -> listener.refused(this, reason));
+                runOnOrigin(() -> listener.onRefused(this, reason));
             }
         });
     }
 
     @Override
-    public void identify() {
-        withSubscription(it -> {
-            it.identify();
-            toOrigin(() -> listener.identified(this, 0, 0, 0));
+    public void requestMessageIds() {
+        withSubscription(target -> {
+            target.requestMessageIds();
+            runOnOrigin(() -> listener.onMessageId(this, 0, 0, 0));
         });
     }
 
     @Override
     public void settle(long from, long to, Settlement settlement) {
-        withSubscription(it -> it.settle(from, to, settlement));
+        withSubscription(target -> target.settle(from, to, settlement));
     }
 
     @Override
-    public void giveBack(long number) {
-        withSubscription(it -> it.giveBack(number));
+    public void returnUndelivered(long number) {
+        withSubscription(target -> target.returnUndelivered(number));
     }
 
     @Override
-    public void limit(int unsettledMax) {
-        withSubscription(it -> it.limit(unsettledMax));
+    public void setMaxUnsettled(int maxUnsettled) {
+        withSubscription(target -> target.setMaxUnsettled(maxUnsettled));
     }
 
     @Override
@@ -119,33 +119,36 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
      * closed, and its messages must be back in the queue.
      */
     @Override
-    public void get(long request) {
-        toLeader(() -> there.execute(() -> replica.runGet(() -> {
-            LeaderSubscription open = subscription;
-            Leadership leadership = replica.leading(epoch);
-            if (open != null && leadership != null) {
-                leadership.queue().get(open).thenAccept(remaining -> listener.got(this, request, remaining));
+    public void get(long requestId) {
+        runOnLeader(() -> queueExecutor.execute(() -> replica.runGet(() -> {
+            LeaderSubscription current = subscription;
+            Leadership leadership = replica.leadership(epoch);
+            if (current != null && leadership != null) {
+                leadership
+                        .queue()
+                        .get(current)
+                        .thenAccept(remaining -> listener.onGetCompleted(this, requestId, remaining));
             }
         })));
     }
 
     @Override
-    public void cancel(long seen) {
-        withSubscription(it -> it.cancel(seen));
+    public void cancel(long lastSeen) {
+        withSubscription(target -> target.cancel(lastSeen));
     }
 
     @Override
     public void close() {
-        withSubscription(it -> {
+        withSubscription(target -> {
             subscription = null;
-            it.close();
+            target.close();
         });
     }
 
     @Override
-    public void interrupt() {
-        toLeader(() -> {
-            Leadership leadership = replica.leading(epoch);
+    public void reportInterruption() {
+        runOnLeader(() -> {
+            Leadership leadership = replica.leadership(epoch);
             if (leadership != null) {
                 leadership.onConsumerInterrupted();
             }
@@ -161,7 +164,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
 
     @Override
     public SerialExecutor executor() {
-        return here;
+        return subscriberExecutor;
     }
 
     @Override
@@ -170,29 +173,29 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     }
 
     @Override
-    public boolean wantsIds() {
-        return wantsIds;
+    public boolean needsMessageIds() {
+        return needsMessageIds;
     }
 
     @Override
-    public void identified(long number, long epoch, long index) {
-        listener.identified(this, number, epoch, index);
+    public void onMessageId(long number, long epoch, long index) {
+        listener.onMessageId(this, number, epoch, index);
     }
 
     @Override
     @SuppressWarnings("IllegalCatch") // an error of one connection must not break the queue, which calls this
     public void deliver(long number, Message message, boolean isRedelivered) {
         try {
-            listener.delivered(this, number, message, isRedelivered);
+            listener.onDelivery(this, number, message, isRedelivered);
         } catch (RuntimeException e) {
-            here.execute(() -> {
+            subscriberExecutor.execute(() -> {
                 throw e;
             });
         }
     }
 
     @Override
-    public void cancelled(CancelReason reason) {
-        listener.cancelled(this, reason);
+    public void onCancelled(CancelReason reason) {
+        listener.onCancelled(this, reason);
     }
 }

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 /** Tracks how the clients of this node use one queue, whether or not they reach its leader. Thread-safe. */
 final class LocalUsage {
     private final NodeClock clock;
-    private int consumers;
-    private int requests;
+    private int consumerCount;
+    private int pendingRequests;
     private boolean wasInterrupted;
     private boolean wasUsed;
     private long lastUsedNanos;
@@ -19,26 +19,26 @@ final class LocalUsage {
     }
 
     synchronized void addConsumer() {
-        consumers++;
+        consumerCount++;
     }
 
     /** @param isInterrupted whether this node has disconnected the consumer, because it has no majority */
     synchronized void removeConsumer(boolean isInterrupted) {
         wasInterrupted = isInterrupted;
-        consumers--;
+        consumerCount--;
         touch();
     }
 
     /** Runs a get or a declaration, which counts as a use until it completes. */
     <T> CompletionStage<T> track(Supplier<CompletionStage<T>> request) {
-        countRequest(1);
+        adjustPendingRequests(1);
         CompletionStage<T> result = request.get();
-        result.whenComplete((value, failure) -> countRequest(-1));
+        result.whenComplete((value, failure) -> adjustPendingRequests(-1));
         return result;
     }
 
-    private synchronized void countRequest(int delta) {
-        requests += delta;
+    private synchronized void adjustPendingRequests(int delta) {
+        pendingRequests += delta;
         touch();
     }
 
@@ -50,12 +50,12 @@ final class LocalUsage {
     /**
      * See {@link UsageSource#idleNanos}.
      *
-     * @param countsInterrupted whether a consumer that a pause has disconnected may still return
+     * @param includeInterrupted whether a consumer that a pause has disconnected may still return
      */
-    synchronized long idleNanos(boolean countsInterrupted) {
-        if (consumers > 0 || (wasInterrupted && countsInterrupted)) {
-            return UsageSource.CONSUMED;
-        } else if (requests > 0) {
+    synchronized long idleNanos(boolean includeInterrupted) {
+        if (consumerCount > 0 || (wasInterrupted && includeInterrupted)) {
+            return UsageSource.IN_USE;
+        } else if (pendingRequests > 0) {
             return 0;
         }
         return wasUsed ? clock.nanoTime() - lastUsedNanos : Long.MAX_VALUE;

@@ -31,7 +31,7 @@ final class OriginCache {
         abstract void onEvicted();
     }
 
-    void limit(LongSupplier bytes) {
+    void setMaxBytes(LongSupplier bytes) {
         maxBytes = bytes;
     }
 

@@ -18,10 +18,10 @@ final class OriginContext {
     /** How long a publish may wait for a leader and its answer. */
     final long publishDeadlineNanos;
 
-    final OriginCache origins = new OriginCache();
+    final OriginCache originCache = new OriginCache();
 
-    private final AtomicLong channelCount = new AtomicLong();
-    private volatile NodeNumbers numbers;
+    private final AtomicLong channelCounter = new AtomicLong();
+    private volatile NodeNumbers nodeNumbers;
 
     OriginContext(
             MetadataStore store,
@@ -34,7 +34,7 @@ final class OriginContext {
         this.transport = transport;
         this.clock = clock;
         this.publishDeadlineNanos = publishDeadlineNanos;
-        this.numbers = NodeNumbers.of(store.cluster());
+        this.nodeNumbers = NodeNumbers.of(store.cluster());
     }
 
     /** Makes this node apply soon what the cluster has agreed on. Without a majority that has no effect. */
@@ -42,32 +42,32 @@ final class OriginContext {
         store.clusterUpToDate();
     }
 
-    void numbers(NodeNumbers now) {
-        numbers = now;
+    void setNodeNumbers(NodeNumbers updated) {
+        nodeNumbers = updated;
     }
 
     NodeName self() {
         return store.localNode();
     }
 
-    int selfNumber() {
-        return number(self());
+    int localNodeNumber() {
+        return nodeNumber(self());
     }
 
     /** The number of a node, or {@link NodeNumbers#UNKNOWN}. */
-    int number(NodeName node) {
-        return numbers.number(node);
+    int nodeNumber(NodeName node) {
+        return nodeNumbers.number(node);
     }
 
     /** The name of a node, or null for a number that the metadata does not know. */
     @Nullable
-    NodeName name(int number) {
-        return numbers.name(number);
+    NodeName nodeName(int number) {
+        return nodeNumbers.name(number);
     }
 
     /** A channel number for a new origin, unique within this boot. */
-    long nextChannel() {
-        return channelCount.incrementAndGet();
+    long nextChannelNumber() {
+        return channelCounter.incrementAndGet();
     }
 
     /** The boot of this node's process. */

@@ -34,14 +34,14 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         /** The session ended, but the metadata still names its leader: connects again after a short pause. */
         void retry(OriginSubscription subscription);
 
-        /** A get waits for a leader: calls {@link #unavailable} when the publish deadline has passed. */
+        /** A get waits for a leader: calls {@link #failPending} when the publish deadline has passed. */
         void awaitLeader(OriginSubscription subscription);
 
         /** A consumer was cancelled or has ended. Called once, before its session is notified. */
         void onConsumerGone(@Nullable LeaderSession session);
 
         /** The subscription ended. */
-        void forget(OriginSubscription subscription);
+        void remove(OriginSubscription subscription);
     }
 
     private enum State {
@@ -51,57 +51,58 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         ENDED
     }
 
-    private record QueuedGet(long request, CompletableFuture<Long> answer) {}
+    private record QueuedGet(long requestId, CompletableFuture<Long> result) {}
 
-    private final QueueRoute queue;
+    private final QueueRoute route;
     private final Owner owner;
     private final Subscriber subscriber;
     private final SubscriptionOptions options;
-    private final long serial;
-    private final boolean isToldOfNewLeader;
-    private final CompletableFuture<Subscription> opened = new CompletableFuture<>();
-    private final ArrayDeque<QueuedGet> gets = new ArrayDeque<>();
+    private final long sequenceNumber;
+    private final boolean cancelOnFailover;
+    private final CompletableFuture<Subscription> openFuture = new CompletableFuture<>();
+    private final ArrayDeque<QueuedGet> pendingGets = new ArrayDeque<>();
     private State state = State.WAITING;
     private @Nullable LeaderSession session;
     private long sessionEpoch;
     /** How many deliveries the subscriber has seen of earlier sessions. */
-    private long base;
+    private long deliveryOffset;
 
     /** The same of all sessions. */
-    private long shown;
+    private long lastDeliveryNumber;
 
-    private long requests;
-    private int limit;
+    private long lastRequestId;
+    private int maxUnsettled;
     private boolean isPaused;
     private boolean isCancelled;
     private volatile boolean isConsumer;
     /** The epoch of the last session that was opened; 0 before the first. */
     private volatile long openedEpoch;
 
-    private boolean isHeldBack;
+    private boolean isBackpressured;
     /**
      * The message ids of unsettled deliveries, by the numbers that the subscriber sees. Those of earlier sessions are
      * kept.
      */
-    private @Nullable UnsettledDeliveries ids;
+    private @Nullable UnsettledDeliveries messageIds;
 
-    private long lastIdentified;
-    private CompletableFuture<Void> identifying = CompletableFuture.completedFuture(null);
+    private long lastNumberWithId;
+    private CompletableFuture<Void> idRequest = CompletableFuture.completedFuture(null);
 
-    /** @param serial counts the subscriptions of this node to the queue, from 1 */
-    OriginSubscription(QueueRoute queue, Owner owner, Subscriber subscriber, SubscriptionOptions options, long serial) {
+    /** @param sequenceNumber counts the subscriptions of this node to the queue, from 1 */
+    OriginSubscription(
+            QueueRoute route, Owner owner, Subscriber subscriber, SubscriptionOptions options, long sequenceNumber) {
         this.owner = owner;
-        this.serial = serial;
-        this.queue = queue;
+        this.sequenceNumber = sequenceNumber;
+        this.route = route;
         this.subscriber = subscriber;
         this.options = options;
         this.isConsumer = !options.isPassive();
-        Object asked = options.arguments().get("x-cancel-on-ha-failover");
-        this.isToldOfNewLeader = Boolean.TRUE.equals(asked);
+        Object cancelArgument = options.arguments().get("x-cancel-on-ha-failover");
+        this.cancelOnFailover = Boolean.TRUE.equals(cancelArgument);
     }
 
-    long serial() {
-        return serial;
+    long sequenceNumber() {
+        return sequenceNumber;
     }
 
     Subscriber subscriber() {
@@ -112,8 +113,8 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         return options;
     }
 
-    CompletableFuture<Subscription> opening() {
-        return opened;
+    CompletableFuture<Subscription> openFuture() {
+        return openFuture;
     }
 
     boolean isEnded() {
@@ -121,112 +122,112 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     }
 
     /** Whether the subscription needs a session with the leader of that epoch. */
-    boolean wants(long epoch) {
+    boolean needsSession(long epoch) {
         return state != State.ENDED && (session == null || sessionEpoch < epoch);
     }
 
     /** The queue has no leader. */
     void disconnect() {
-        sessionLost(true);
+        dropSession(true);
     }
 
     /** Opens a session with a leader. */
-    void connect(long epoch, LeaderSession next) {
-        sessionLost(true);
+    void connect(long epoch, LeaderSession newSession) {
+        dropSession(true);
         if (state != State.WAITING) {
-            next.close();
+            newSession.close();
             return;
         }
         state = State.OPENING;
-        session = next;
+        session = newSession;
         sessionEpoch = epoch;
-        next.open();
+        newSession.open();
     }
 
     /** The link of a session ended. */
-    void disconnected(LeaderSession dead) {
-        if (dead == session) {
-            sessionLost(false);
+    void onDisconnected(LeaderSession closedSession) {
+        if (closedSession == session) {
+            dropSession(false);
             // The next link may have come up before this one was reported down: then no other event would connect.
             owner.retry(this);
         }
     }
 
     /** @param isReplaced the old leader may be alive, and must be told that the session ends */
-    private void sessionLost(boolean isReplaced) {
-        LeaderSession old = session;
-        if (old == null) {
+    private void dropSession(boolean isReplaced) {
+        LeaderSession oldSession = session;
+        if (oldSession == null) {
             return;
         }
         boolean wasOpen = state == State.OPEN;
         session = null;
-        base = shown;
-        isHeldBack = false;
-        identifying.complete(null); // only the old leader knew the missing ids
+        deliveryOffset = lastDeliveryNumber;
+        isBackpressured = false;
+        idRequest.complete(null); // only the old leader knew the missing ids
         state = State.WAITING;
         if (isReplaced) {
-            old.close();
+            oldSession.close();
         }
         if (isCancelled) {
             end();
-        } else if (wasOpen && isToldOfNewLeader) {
+        } else if (wasOpen && cancelOnFailover) {
             end();
-            subscriber.cancelled(CancelReason.LEADER_CHANGED);
-        } else if (!gets.isEmpty()) {
+            subscriber.onCancelled(CancelReason.LEADER_CHANGED);
+        } else if (!pendingGets.isEmpty()) {
             owner.awaitLeader(this);
         }
     }
 
     /** The queue has no leader, and will have none in time: fails what waits for one. */
-    void unavailable(QueueUnavailableException why) {
+    void failPending(QueueUnavailableException error) {
         if (state == State.WAITING) {
-            for (QueuedGet each = gets.poll(); each != null; each = gets.poll()) {
-                each.answer().completeExceptionally(why);
+            for (QueuedGet get = pendingGets.poll(); get != null; get = pendingGets.poll()) {
+                get.result().completeExceptionally(error);
             }
-            if (!opened.isDone()) {
+            if (!openFuture.isDone()) {
                 end();
-                opened.completeExceptionally(why);
+                openFuture.completeExceptionally(error);
             }
         }
     }
 
     /** The only node of an unmirrored queue is gone: cancels the consumer, because it would get nothing. */
-    void lost() {
-        if (state != State.ENDED && opened.isDone()) {
-            boolean isTold = !isCancelled && !options.isPassive();
+    void onQueueLost() {
+        if (state != State.ENDED && openFuture.isDone()) {
+            boolean shouldNotify = !isCancelled && !options.isPassive();
             end();
-            if (isTold) {
-                subscriber.cancelled(CancelReason.QUEUE_UNAVAILABLE);
+            if (shouldNotify) {
+                subscriber.onCancelled(CancelReason.QUEUE_UNAVAILABLE);
             }
         }
     }
 
-    void queueDeleted() {
+    void onQueueDeleted() {
         if (state == State.ENDED) {
             return;
         }
-        boolean isTold = opened.isDone() && !isCancelled && !options.isPassive();
+        boolean shouldNotify = openFuture.isDone() && !isCancelled && !options.isPassive();
         end();
-        QueueUnavailableException gone = queue.gone();
-        opened.completeExceptionally(gone);
-        if (isTold) {
-            subscriber.cancelled(CancelReason.QUEUE_DELETED);
+        QueueUnavailableException error = route.deletedError();
+        openFuture.completeExceptionally(error);
+        if (shouldNotify) {
+            subscriber.onCancelled(CancelReason.QUEUE_DELETED);
         }
     }
 
     /** Ends the subscription, and its session at both ends. */
     private void end() {
         stopConsuming();
-        LeaderSession last = session;
+        LeaderSession lastSession = session;
         state = State.ENDED;
-        identifying.complete(null);
+        idRequest.complete(null);
         session = null;
-        if (last != null) {
-            last.close();
+        if (lastSession != null) {
+            lastSession.close();
         }
-        owner.forget(this);
-        for (QueuedGet each = gets.poll(); each != null; each = gets.poll()) {
-            each.answer().completeExceptionally(queue.unavailable());
+        owner.remove(this);
+        for (QueuedGet get = pendingGets.poll(); get != null; get = pendingGets.poll()) {
+            get.result().completeExceptionally(route.unavailableError());
         }
     }
 
@@ -237,8 +238,8 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
 
     /** Whether this had a session with an earlier leader, and has none with the leader of this epoch yet. Thread-safe. */
     boolean isResubscribing(long epoch) {
-        long last = openedEpoch;
-        return last != 0 && last != epoch;
+        long lastEpoch = openedEpoch;
+        return lastEpoch != 0 && lastEpoch != epoch;
     }
 
     private void stopConsuming() {
@@ -249,136 +250,136 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     }
 
     @Override
-    public void opened(LeaderSession from) {
-        if (from != session) {
+    public void onOpened(LeaderSession source) {
+        if (source != session) {
             return;
         }
         state = State.OPEN;
         openedEpoch = sessionEpoch;
-        if (limit > 0) {
-            from.limit(limit);
+        if (maxUnsettled > 0) {
+            source.setMaxUnsettled(maxUnsettled);
         }
         if (isPaused) {
-            from.pause();
+            source.pause();
         }
-        if (!identifying.isDone()) {
-            from.identify();
+        if (!idRequest.isDone()) {
+            source.requestMessageIds();
         }
-        gets.forEach(each -> from.get(each.request()));
-        opened.complete(this);
+        pendingGets.forEach(get -> source.get(get.requestId()));
+        openFuture.complete(this);
     }
 
     @Override
-    public void refused(LeaderSession from, String reason) {
-        if (from != session) {
+    public void onRefused(LeaderSession source, String reason) {
+        if (source != session) {
             return;
         }
-        boolean wasOpenBefore = opened.isDone();
+        boolean wasOpenBefore = openFuture.isDone();
         end();
         if (wasOpenBefore) {
-            subscriber.cancelled(CancelReason.LEADER_CHANGED);
+            subscriber.onCancelled(CancelReason.LEADER_CHANGED);
         } else {
-            opened.completeExceptionally(new SubscriptionRefusedException(reason));
+            openFuture.completeExceptionally(new SubscriptionRefusedException(reason));
         }
     }
 
     @Override
-    public void notLeader(LeaderSession from) {
-        if (from == session) {
-            sessionLost(false);
+    public void onNotLeader(LeaderSession source) {
+        if (source == session) {
+            dropSession(false);
             owner.retry(this);
         }
     }
 
     @Override
-    public void delivered(LeaderSession from, long number, Message message, boolean isRedelivered) {
-        if (from != session) {
+    public void onDelivery(LeaderSession source, long number, Message message, boolean isRedelivered) {
+        if (source != session) {
             return;
         }
-        shown = base + number;
+        lastDeliveryNumber = deliveryOffset + number;
         if (isCancelled && !options.isNoAck()) {
             // The leader has taken it back.
-            forget(shown, shown);
+            removeMessageIds(lastDeliveryNumber, lastDeliveryNumber);
             return;
         }
-        subscriber.deliver(shown, message, isRedelivered);
-        if (from.isRemote() && !isHeldBack && !subscriber.isWritable()) {
-            isHeldBack = true;
-            from.pause();
+        subscriber.deliver(lastDeliveryNumber, message, isRedelivered);
+        if (source.isRemote() && !isBackpressured && !subscriber.isWritable()) {
+            isBackpressured = true;
+            source.pause();
         }
     }
 
     @Override
-    public void identified(LeaderSession from, long number, long epoch, long index) {
+    public void onMessageId(LeaderSession from, long number, long epoch, long index) {
         if (from != session) {
             return;
         }
         if (number == 0) {
-            identifying.complete(null);
-        } else if (base + number > lastIdentified) {
-            UnsettledDeliveries known = ids;
-            if (known == null) {
-                known = new UnsettledDeliveries();
-                ids = known;
+            idRequest.complete(null);
+        } else if (deliveryOffset + number > lastNumberWithId) {
+            UnsettledDeliveries currentIds = messageIds;
+            if (currentIds == null) {
+                currentIds = new UnsettledDeliveries();
+                messageIds = currentIds;
             }
-            lastIdentified = base + number;
-            known.add(lastIdentified, epoch, index);
+            lastNumberWithId = deliveryOffset + number;
+            currentIds.add(lastNumberWithId, epoch, index);
         }
     }
 
     @Override
-    public CompletionStage<Void> identify() {
-        if (session != null && identifying.isDone()) {
-            identifying = new CompletableFuture<>();
+    public CompletionStage<Void> requestMessageIds() {
+        if (session != null && idRequest.isDone()) {
+            idRequest = new CompletableFuture<>();
             if (state == State.OPEN) {
-                session.identify();
+                session.requestMessageIds();
             }
         }
-        return identifying;
+        return idRequest;
     }
 
     @Override
-    public int identified(long from, long to, IdRangeSetBuilder into) {
-        return ids == null ? 0 : ids.ids(from, to, into);
+    public int collectMessageIds(long from, long to, IdRangeSetBuilder builder) {
+        return messageIds == null ? 0 : messageIds.collectIds(from, to, builder);
     }
 
-    private void forget(long from, long to) {
-        if (ids != null) {
-            ids.settle(from, to);
+    private void removeMessageIds(long from, long to) {
+        if (messageIds != null) {
+            messageIds.settle(from, to);
         }
     }
 
     @Override
-    public void cancelled(LeaderSession from, CancelReason reason) {
-        if (from == session && reason == CancelReason.QUEUE_DELETED) {
-            queueDeleted();
-        } else if (from == session && reason == CancelReason.QUEUE_UNAVAILABLE) {
-            lost();
+    public void onCancelled(LeaderSession source, CancelReason reason) {
+        if (source == session && reason == CancelReason.QUEUE_DELETED) {
+            onQueueDeleted();
+        } else if (source == session && reason == CancelReason.QUEUE_UNAVAILABLE) {
+            onQueueLost();
         }
     }
 
     @Override
-    public void got(LeaderSession from, long request, long remaining) {
-        if (from != session) {
+    public void onGetCompleted(LeaderSession source, long requestId, long remaining) {
+        if (source != session) {
             return;
         }
-        QueuedGet asked = gets.peek();
-        if (asked != null && asked.request() == request) {
-            gets.remove();
-            asked.answer().complete(remaining);
+        QueuedGet pendingGet = pendingGets.peek();
+        if (pendingGet != null && pendingGet.requestId() == requestId) {
+            pendingGets.remove();
+            pendingGet.result().complete(remaining);
         }
     }
 
     /** @return false when the get waits for a leader */
-    boolean get(CompletableFuture<Long> answer) {
+    boolean get(CompletableFuture<Long> result) {
         if (state == State.ENDED) {
-            answer.completeExceptionally(queue.unavailable());
+            result.completeExceptionally(route.unavailableError());
             return true;
         }
-        QueuedGet asked = new QueuedGet(++requests, answer);
-        gets.add(asked);
+        QueuedGet pendingGet = new QueuedGet(++lastRequestId, result);
+        pendingGets.add(pendingGet);
         if (state == State.OPEN && session != null) {
-            session.get(asked.request());
+            session.get(pendingGet.requestId());
             return true;
         }
         return false;
@@ -386,27 +387,27 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
 
     @Override
     public void settle(long from, long to, Settlement settlement) {
-        subscriber.executor().assertInside();
-        forget(from, to);
-        long first = Math.max(from, base + 1);
+        subscriber.executor().assertInExecutor();
+        removeMessageIds(from, to);
+        long first = Math.max(from, deliveryOffset + 1);
         if (session != null && first <= to) {
-            session.settle(first - base, to - base, settlement);
+            session.settle(first - deliveryOffset, to - deliveryOffset, settlement);
         }
     }
 
     @Override
-    public void giveBack(long number) {
-        forget(number, number);
-        if (session != null && number > base) {
-            session.giveBack(number - base);
+    public void returnUndelivered(long number) {
+        removeMessageIds(number, number);
+        if (session != null && number > deliveryOffset) {
+            session.returnUndelivered(number - deliveryOffset);
         }
     }
 
     @Override
-    public void limit(int unsettledMax) {
-        limit = unsettledMax;
+    public void setMaxUnsettled(int newLimit) {
+        maxUnsettled = newLimit;
         if (session != null) {
-            session.limit(unsettledMax);
+            session.setMaxUnsettled(newLimit);
         }
     }
 
@@ -421,7 +422,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     @Override
     public void resume() {
         isPaused = false;
-        isHeldBack = false;
+        isBackpressured = false;
         if (session != null) {
             session.resume();
         }
@@ -432,7 +433,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         stopConsuming();
         isCancelled = true;
         if (session != null) {
-            session.cancel(shown - base);
+            session.cancel(lastDeliveryNumber - deliveryOffset);
         } else {
             end();
         }

@@ -26,46 +26,46 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
     /** The metadata that names the next leader is on its way, to this node or to the leader. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** The metadata has just been applied, and the local replica is still being opened. */
-    private static final long REPLICA_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long REPLICA_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final QueueRoute queue;
+    private final QueueRoute route;
     private final OriginContext context;
-    private final RemoteQueueService service;
+    private final RemoteQueueService remoteService;
     private final LocalUsage usage;
     /** Each new leader gets them in the order in which they were made: the first may be the single active consumer. */
     private final Set<OriginSubscription> subscriptions =
-            new ConcurrentSkipListSet<>(Comparator.comparingLong(OriginSubscription::serial));
+            new ConcurrentSkipListSet<>(Comparator.comparingLong(OriginSubscription::sequenceNumber));
 
-    private final AtomicLong serials = new AtomicLong();
+    private final AtomicLong sequenceCounter = new AtomicLong();
 
-    OriginSubscriptions(QueueRoute queue, OriginContext context, RemoteQueueService service, LocalUsage usage) {
-        this.queue = queue;
+    OriginSubscriptions(QueueRoute route, OriginContext context, RemoteQueueService remoteService, LocalUsage usage) {
+        this.route = route;
         this.context = context;
-        this.service = service;
+        this.remoteService = remoteService;
         this.usage = usage;
     }
 
     CompletionStage<Subscription> subscribe(Subscriber subscriber, SubscriptionOptions options) {
         OriginSubscription subscription =
-                new OriginSubscription(queue, this, subscriber, options, serials.incrementAndGet());
+                new OriginSubscription(route, this, subscriber, options, sequenceCounter.incrementAndGet());
         if (!options.isPassive()) {
             usage.addConsumer();
         }
         subscriptions.add(subscription);
         subscriber.executor().run(() -> {
             connect(subscription);
-            if (!subscription.opening().isDone()) {
+            if (!subscription.openFuture().isDone()) {
                 Cancellable deadline =
                         subscriber.executor().schedule(() -> expire(subscription), context.publishDeadlineNanos);
-                subscription.opening().whenComplete((opened, failure) -> deadline.cancel());
+                subscription.openFuture().whenComplete((opened, failure) -> deadline.cancel());
             }
         });
-        return subscription.opening();
+        return subscription.openFuture();
     }
 
     private void expire(OriginSubscription subscription) {
-        if (!subscription.opening().isDone()) {
-            subscription.unavailable(queue.unavailable());
+        if (!subscription.openFuture().isDone()) {
+            subscription.failPending(route.unavailableError());
         }
     }
 
@@ -75,43 +75,49 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
 
     /** Connects all subscriptions to the current leader. */
     void connect() {
-        subscriptions.forEach(each -> each.subscriber().executor().execute(() -> connect(each)));
+        subscriptions.forEach(
+                subscription -> subscription.subscriber().executor().execute(() -> connect(subscription)));
     }
 
     /** The queue is deleted. */
-    void queueDeleted() {
-        subscriptions.forEach(each -> each.subscriber().executor().execute(each::queueDeleted));
+    void onQueueDeleted() {
+        subscriptions.forEach(
+                subscription -> subscription.subscriber().executor().execute(subscription::onQueueDeleted));
     }
 
     /** The only node that could lead the queue is gone. */
-    void queueLost() {
-        subscriptions.forEach(each -> each.subscriber().executor().execute(() -> {
-            if (queue.lead().isLost()) {
-                each.lost();
-            }
-        }));
+    void onQueueLost() {
+        subscriptions.forEach(subscription -> subscription
+                .subscriber()
+                .executor()
+                .execute(() -> {
+                    if (route.leader().isLost()) {
+                        subscription.onQueueLost();
+                    }
+                }));
     }
 
     private void connect(OriginSubscription subscription) {
-        LeaderAndEpoch lead = queue.lead();
-        if (queue.isDeleted()) {
-            subscription.queueDeleted();
+        LeaderAndEpoch leader = route.leader();
+        if (route.isDeleted()) {
+            subscription.onQueueDeleted();
         } else if (subscription.isEnded()) {
             return;
-        } else if (lead.node() == null) {
+        } else if (leader.node() == null) {
             subscription.disconnect();
-            if (lead.isLost()) {
-                subscription.unavailable(queue.unavailable());
+            if (leader.isLost()) {
+                subscription.failPending(route.unavailableError());
             }
-        } else if (subscription.wants(lead.epoch()) && mustYield(subscription, lead.epoch())) {
+        } else if (subscription.needsSession(leader.epoch())
+                && mustWaitForFirstConsumer(subscription, leader.epoch())) {
             subscription.disconnect();
             retry(subscription);
-        } else if (lead.node().equals(context.self())) {
-            connectHere(subscription, lead.epoch());
+        } else if (leader.node().equals(context.self())) {
+            connectLocal(subscription, leader.epoch());
         } else {
-            PeerLink link = context.transport.link(lead.node());
-            if (link != null && subscription.wants(lead.epoch())) {
-                connectThere(subscription, link, lead.epoch());
+            PeerLink link = context.transport.link(leader.node());
+            if (link != null && subscription.needsSession(leader.epoch())) {
+                connectRemote(subscription, link, leader.epoch());
             }
         }
     }
@@ -120,8 +126,8 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
      * A new leader may refuse one subscription and accept the next a moment later. So with a single active consumer, the others
      * wait until this node's first consumer is back.
      */
-    private boolean mustYield(OriginSubscription subscription, long epoch) {
-        QueueDefinition definition = context.store.image().queue(queue.name());
+    private boolean mustWaitForFirstConsumer(OriginSubscription subscription, long epoch) {
+        QueueDefinition definition = context.store.image().queue(route.name());
         return definition != null
                 && Boolean.TRUE.equals(definition.arguments().get("x-single-active-consumer"))
                 && subscriptions.stream()
@@ -131,37 +137,37 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
                         .isPresent();
     }
 
-    private void connectHere(OriginSubscription subscription, long epoch) {
-        LocalReplica replica = context.replicas.replica(queue.incarnation());
+    private void connectLocal(OriginSubscription subscription, long epoch) {
+        LocalReplica replica = context.replicas.replica(route.incarnation());
         if (replica == null) {
-            subscription.subscriber().executor().schedule(() -> connect(subscription), REPLICA_NANOS);
-        } else if (subscription.wants(epoch)) {
+            subscription.subscriber().executor().schedule(() -> connect(subscription), REPLICA_POLL_NANOS);
+        } else if (subscription.needsSession(epoch)) {
             subscription.connect(epoch, new LocalLeaderSession(replica, epoch, subscription));
         }
     }
 
-    private void connectThere(OriginSubscription subscription, PeerLink link, long epoch) {
-        RemoteLeaderSession session = service.session(link, queue.incarnation(), epoch, subscription);
+    private void connectRemote(OriginSubscription subscription, PeerLink link, long epoch) {
+        RemoteLeaderSession session = remoteService.createSession(link, route.incarnation(), epoch, subscription);
         subscription.connect(epoch, session);
         if (!link.isOpen()) {
-            service.forget(session);
-            subscription.disconnected(session);
+            remoteService.removeSession(session);
+            subscription.onDisconnected(session);
         }
     }
 
     CompletionStage<Long> get(OriginSubscription subscription) {
-        CompletableFuture<Long> answer = new CompletableFuture<>();
+        CompletableFuture<Long> result = new CompletableFuture<>();
         subscription.subscriber().executor().run(() -> {
-            if (queue.lead().isLost()) {
-                answer.completeExceptionally(queue.unavailable());
+            if (route.leader().isLost()) {
+                result.completeExceptionally(route.unavailableError());
                 return;
             }
-            boolean isAsked = subscription.get(answer);
-            if (!isAsked) {
+            boolean isSent = subscription.get(result);
+            if (!isSent) {
                 awaitLeader(subscription);
             }
         });
-        return answer;
+        return result;
     }
 
     @Override
@@ -169,7 +175,7 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
         subscription
                 .subscriber()
                 .executor()
-                .schedule(() -> subscription.unavailable(queue.unavailable()), context.publishDeadlineNanos);
+                .schedule(() -> subscription.failPending(route.unavailableError()), context.publishDeadlineNanos);
     }
 
     @Override
@@ -184,12 +190,12 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
         if (isInterrupted
                 && session != null
                 && (!session.isRemote() || new FeatureFlags(context.store.cluster()).isEnabled(Feature.QUEUE_USAGE))) {
-            session.interrupt();
+            session.reportInterruption();
         }
     }
 
     @Override
-    public void forget(OriginSubscription subscription) {
+    public void remove(OriginSubscription subscription) {
         subscriptions.remove(subscription);
     }
 }

@@ -30,12 +30,12 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     private final PeerLink link;
     private final PeerOutbox outbox;
     private final LinkScheduler scheduler;
-    private final long session;
+    private final long sessionId;
     private final SubscriptionOptions options;
-    private final boolean wantsIds;
+    private final boolean needsMessageIds;
     private @Nullable LeaderSubscription subscription;
     private boolean isPaused;
-    private boolean isWaitingForLink;
+    private boolean isWaitingForCredit;
     private boolean isWaitingAsSparse;
     /** Whether this consumer has sent nothing since its turn, and so may use the scheduler's overdraft. */
     private boolean mayOverdraw;
@@ -49,32 +49,32 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
             long epoch,
             PeerLink link,
             LinkScheduler scheduler,
-            long session,
-            RemoteFrame.SubscribeRequest asked) {
+            long sessionId,
+            RemoteFrame.SubscribeRequest subscribeRequest) {
         this.replica = replica;
         this.epoch = epoch;
         this.link = link;
         this.scheduler = scheduler;
         this.ticket = scheduler.newTicket();
         this.outbox = link.outbox(replica.executor());
-        this.session = session;
-        this.options = asked.options();
-        this.wantsIds = asked.wantsIds();
+        this.sessionId = sessionId;
+        this.options = subscribeRequest.options();
+        this.needsMessageIds = subscribeRequest.needsMessageIds();
     }
 
     /** Subscribes at the leader and answers the other node. @return whether the consumer is open now */
     boolean open() {
-        Leadership leadership = replica.leading(epoch);
+        Leadership leadership = replica.leadership(epoch);
         if (leadership == null) {
-            send(RemoteFrame.plain(RemoteFrame.NOT_LEADER, session));
+            send(RemoteFrame.withoutPayload(RemoteFrame.NOT_LEADER, sessionId));
             return false;
         }
         try {
             subscription = leadership.queue().subscribe(this, options);
-            send(RemoteFrame.plain(RemoteFrame.SUBSCRIBED, session));
+            send(RemoteFrame.withoutPayload(RemoteFrame.SUBSCRIBED, sessionId));
             return true;
         } catch (SubscriptionRefusedException e) {
-            send(RemoteFrame.refused(session, String.valueOf(e.getMessage())));
+            send(RemoteFrame.refused(sessionId, String.valueOf(e.getMessage())));
             return false;
         }
     }
@@ -83,42 +83,42 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
      * Reads a frame of the origin, on the link's executor. The returned task runs on the queue's executor. It
      * does nothing if the consumer was closed meanwhile.
      */
-    Runnable received(byte type, ByteBuffer in) {
+    Runnable decodeFrame(byte type, ByteBuffer in) {
         switch (type) {
             case RemoteFrame.SETTLE:
                 long from = in.getLong();
                 long to = in.getLong();
-                Settlement settlement = RemoteFrame.settlement(in);
-                return whileOpen(it -> it.settle(from, to, settlement));
-            case RemoteFrame.IDENTIFY:
-                return whileOpen(it -> {
-                    it.identify();
-                    send(RemoteFrame.identified(session, 0, 0, 0));
+                Settlement settlement = RemoteFrame.readSettlement(in);
+                return ifOpen(target -> target.settle(from, to, settlement));
+            case RemoteFrame.REQUEST_MESSAGE_IDS:
+                return ifOpen(target -> {
+                    target.requestMessageIds();
+                    send(RemoteFrame.messageId(sessionId, 0, 0, 0));
                 });
-            case RemoteFrame.GIVE_BACK:
+            case RemoteFrame.RETURN_UNDELIVERED:
                 long number = in.getLong();
-                return whileOpen(it -> it.giveBack(number));
+                return ifOpen(target -> target.returnUndelivered(number));
             case RemoteFrame.LIMIT:
-                int unsettledMax = (int) in.getLong();
-                return whileOpen(it -> it.limit(unsettledMax));
+                int maxUnsettled = (int) in.getLong();
+                return ifOpen(target -> target.setMaxUnsettled(maxUnsettled));
             case RemoteFrame.PAUSE:
-                return whileOpen(it -> {
+                return ifOpen(target -> {
                     isPaused = true;
-                    it.pause();
+                    target.pause();
                 });
             case RemoteFrame.RESUME:
-                return whileOpen(it -> {
+                return ifOpen(target -> {
                     isPaused = false;
-                    it.resume();
+                    target.resume();
                 });
             case RemoteFrame.GET:
-                long request = in.getLong();
-                return () -> replica.runGet(whileOpen(it -> get(it, request)));
+                long requestId = in.getLong();
+                return () -> replica.runGet(ifOpen(target -> get(target, requestId)));
             case RemoteFrame.CANCEL:
-                long seen = in.getLong();
-                return whileOpen(it -> it.cancel(seen));
+                long lastSeen = in.getLong();
+                return ifOpen(target -> target.cancel(lastSeen));
             case RemoteFrame.INTERRUPT:
-                return this::interrupt;
+                return this::reportInterruption;
             case RemoteFrame.CLOSE:
                 return this::close;
             default:
@@ -126,41 +126,44 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         }
     }
 
-    private Runnable whileOpen(Consumer<LeaderSubscription> act) {
+    private Runnable ifOpen(Consumer<LeaderSubscription> action) {
         return () -> {
             if (subscription != null) {
-                act.accept(subscription);
+                action.accept(subscription);
             }
         };
     }
 
-    private void get(LeaderSubscription open, long request) {
-        Leadership leadership = replica.leading(epoch);
+    private void get(LeaderSubscription current, long requestId) {
+        Leadership leadership = replica.leadership(epoch);
         if (leadership != null) {
-            leadership.queue().get(open).thenAccept(remaining -> send(RemoteFrame.got(session, request, remaining)));
+            leadership
+                    .queue()
+                    .get(current)
+                    .thenAccept(remaining -> send(RemoteFrame.getResult(sessionId, requestId, remaining)));
         }
     }
 
-    private void interrupt() {
-        Leadership leadership = replica.leading(epoch);
+    private void reportInterruption() {
+        Leadership leadership = replica.leadership(epoch);
         if (leadership != null) {
             leadership.onConsumerInterrupted();
         }
     }
 
-    private void awaitLink(boolean isSparse) {
+    private void waitForCredit(boolean isSparse) {
         if (sentBytes > 0) {
             sentBytes = 0;
             ticket = scheduler.newTicket();
         }
-        isWaitingForLink = true;
+        isWaitingForCredit = true;
         isWaitingAsSparse = isSparse;
-        scheduler.await(this, isSparse, ticket);
+        scheduler.enqueue(this, isSparse, ticket);
     }
 
     /** Whether the queue has few bytes ready, or this consumer has taken few since its last wait and the next message is small. */
     private boolean isSparse() {
-        Leadership leadership = replica.leading(epoch);
+        Leadership leadership = replica.leadership(epoch);
         long readyBytes = leadership == null ? 0 : leadership.queue().readyBytes();
         return leadership == null
                 || readyBytes <= MAX_SPARSE_BYTES
@@ -169,12 +172,12 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
 
     @Override
     public void onTurn() {
-        isWaitingForLink = false;
+        isWaitingForCredit = false;
         if (subscription == null || isPaused) {
             return;
         }
         if (isWaitingAsSparse && !isSparse()) {
-            awaitLink(false); // large messages have arrived meanwhile
+            waitForCredit(false); // large messages have arrived meanwhile
         } else {
             mayOverdraw = !isWaitingAsSparse;
             subscription.resume();
@@ -183,20 +186,20 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
 
     /** The session ended: the leader requeues unsettled deliveries. */
     void close() {
-        LeaderSubscription open = subscription;
+        LeaderSubscription current = subscription;
         subscription = null;
-        if (open != null) {
-            open.close();
+        if (current != null) {
+            current.close();
         }
     }
 
     /** The link ended. If the other node lives, its subscription comes back over the next link. */
-    void lost() {
-        LeaderSubscription open = subscription;
-        Leadership leadership = replica.leading(epoch);
-        if (open != null && leadership != null) {
+    void onLinkLost() {
+        LeaderSubscription current = subscription;
+        Leadership leadership = replica.leadership(epoch);
+        if (current != null && leadership != null) {
             subscription = null;
-            leadership.closeLost(open);
+            leadership.closeLostConsumer(current);
         } else {
             close();
         }
@@ -217,20 +220,22 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
      */
     @Override
     public boolean isWritable() {
-        if (!isWaitingForLink && !(mayOverdraw && scheduler.hasOverdraft()) && !link.isWritable(TrafficClass.CLIENT)) {
-            awaitLink(isSparse());
+        if (!isWaitingForCredit
+                && !(mayOverdraw && scheduler.hasOverdraft())
+                && !link.isWritable(TrafficClass.CLIENT)) {
+            waitForCredit(isSparse());
         }
-        return !isWaitingForLink;
+        return !isWaitingForCredit;
     }
 
     @Override
-    public boolean wantsIds() {
-        return wantsIds;
+    public boolean needsMessageIds() {
+        return needsMessageIds;
     }
 
     @Override
-    public void identified(long number, long messageEpoch, long index) {
-        send(RemoteFrame.identified(session, number, messageEpoch, index));
+    public void onMessageId(long number, long messageEpoch, long index) {
+        send(RemoteFrame.messageId(sessionId, number, messageEpoch, index));
     }
 
     @Override
@@ -243,13 +248,13 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         outbox.send(
                 TrafficClass.CLIENT,
                 PeerServiceId.QUEUE_CLIENTS,
-                RemoteFrame.deliverHead(session, number, message, isRedelivered),
+                RemoteFrame.deliverHead(sessionId, number, message, isRedelivered),
                 ByteBuffer.wrap(message.header()),
                 ByteBuffer.wrap(message.body()));
     }
 
     @Override
-    public void cancelled(CancelReason reason) {
-        send(RemoteFrame.cancelled(session, reason));
+    public void onCancelled(CancelReason reason) {
+        send(RemoteFrame.cancelled(sessionId, reason));
     }
 }

@@ -37,12 +37,12 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
     /** How often the publish deadline is checked. */
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The first pause after a refusal: the metadata that names the leader is on its way, here or there. */
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long INITIAL_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /**
      * The longest pause. A leader that moves or is paused refuses for longer, and each try sends all unanswered
      * publishes.
      */
-    private static final long RETRY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(320);
+    private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(320);
 
     /** The origins of one queue. Called on the executor of the origin. */
     interface Owner {
@@ -60,7 +60,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
     private final OriginContext context;
     private final Owner owner;
     private final Publisher publisher;
-    private final SerialExecutor here;
+    private final SerialExecutor executor;
     private final ChannelKey channel;
     private final OriginCore core;
     private @Nullable PeerOutbox outbox;
@@ -71,7 +71,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
     private boolean hasResponseSinceTick;
     private boolean isEvicted;
     private boolean isRetrying;
-    private long retryNanos = RETRY_NANOS;
+    private long backoffNanos = INITIAL_BACKOFF_NANOS;
     private boolean isClosed;
     private boolean isFinished;
 
@@ -80,7 +80,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         this.context = context;
         this.owner = owner;
         this.publisher = publisher;
-        this.here = publisher.executor();
+        this.executor = publisher.executor();
         this.channel = channel;
         DeadLetterSource source = publisher.deadLetterSource();
         this.core = source == null
@@ -93,7 +93,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
     }
 
     SerialExecutor executor() {
-        return here;
+        return executor;
     }
 
     ChannelKey channel() {
@@ -119,10 +119,10 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         if (timer == null) {
             startTicking();
         }
-        if (core.unanswered() >= chargedSlots) {
+        if (core.pendingCount() >= chargedSlots) {
             chargedSlots = Math.max(1, 2 * chargedSlots);
             if (!isEvicted && publisher.deadLetterSource() == null) {
-                isEvicted = !context.origins.put(this, BASE_BYTES + chargedSlots * SLOT_BYTES);
+                isEvicted = !context.originCache.put(this, BASE_BYTES + chargedSlots * SLOT_BYTES);
             }
         }
     }
@@ -130,18 +130,18 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
     private void startTicking() {
         nowNanos = context.clock.nanoTime();
         hasResponseSinceTick = false;
-        timer = here.schedule(this::tick, TICK_NANOS);
+        timer = executor.schedule(this::tick, TICK_NANOS);
     }
 
     private void tick() {
         nowNanos = context.clock.nanoTime();
-        if (core.unanswered() > 0 && !hasResponseSinceTick) {
+        if (core.pendingCount() > 0 && !hasResponseSinceTick) {
             owner.onStalled();
             publisher.onQueueStalled();
         }
         core.tick(nowNanos);
         timer = null;
-        if (!isFinished && (core.unanswered() > 0 || isClosed)) {
+        if (!isFinished && (core.pendingCount() > 0 || isClosed)) {
             startTicking();
         } else {
             closeIfEvicted();
@@ -150,44 +150,44 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
 
     @Override
     void onEvicted() {
-        here.execute(() -> {
+        executor.execute(() -> {
             isEvicted = true;
             closeIfEvicted();
         });
     }
 
     private void closeIfEvicted() {
-        if (isEvicted && !isClosed && core.unanswered() == 0) {
+        if (isEvicted && !isClosed && core.pendingCount() == 0) {
             close();
         }
     }
 
     /** The leader is on this node. */
-    void leadHere(LocalReplica leader, int self, long epoch) {
-        replica = leader;
+    void connectLocal(LocalReplica leaderReplica, int localNodeNumber, long epoch) {
+        replica = leaderReplica;
         outbox = null;
-        retryNanos = RETRY_NANOS;
-        core.leader(self, epoch, 0);
+        backoffNanos = INITIAL_BACKOFF_NANOS;
+        core.updateLeader(localNodeNumber, epoch, 0);
     }
 
     /** The leader is at the other end of a link. */
-    void leadThere(PeerLink link, int leader, long epoch) {
+    void connectRemote(PeerLink link, int leaderNodeNumber, long epoch) {
         replica = null;
-        outbox = link.outbox(here);
-        retryNanos = RETRY_NANOS;
-        core.leader(leader, epoch, link.number());
+        outbox = link.outbox(executor);
+        backoffNanos = INITIAL_BACKOFF_NANOS;
+        core.updateLeader(leaderNodeNumber, epoch, link.number());
     }
 
     /** No leader can be reached: publishes wait. */
-    void leadNowhere() {
+    void disconnect() {
         replica = null;
         outbox = null;
-        core.leader(ReplicaSet.NOBODY, 0, 0);
+        core.updateLeader(ReplicaSet.NO_NODE, 0, 0);
     }
 
     /** No leader will come soon: refuses all waiting publishes. Dead letters go on waiting. */
-    void refuseAll() {
-        leadNowhere();
+    void nackAll() {
+        disconnect();
         if (publisher.deadLetterSource() != null) {
             return;
         }
@@ -195,20 +195,20 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         core.tick(nowNanos + context.publishDeadlineNanos);
     }
 
-    void received(OriginMessage.ToOrigin message) {
-        core.received(message);
+    void onLeaderMessage(OriginMessage.ToOrigin message) {
+        core.onMessage(message);
         if (message instanceof OriginMessage.PublishResult) {
             hasResponseSinceTick = true;
-            if (isEvicted && !isClosed && core.unanswered() == 0) {
+            if (isEvicted && !isClosed && core.pendingCount() == 0) {
                 // Not now, because a local leader may be responding from within a call of the core.
-                here.execute(this::closeIfEvicted);
+                executor.execute(this::closeIfEvicted);
             }
-            retryNanos = RETRY_NANOS;
+            backoffNanos = INITIAL_BACKOFF_NANOS;
         }
         if (!core.isOpen() && !isRetrying) {
             isRetrying = true;
-            here.schedule(this::retry, retryNanos);
-            retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
+            executor.schedule(this::retry, backoffNanos);
+            backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
         }
     }
 
@@ -217,16 +217,16 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         core.retry();
     }
 
-    void deadLettersSettled(MessageId floor, IdRangeSet deadLetters) {
-        core.deadLettersSettled(floor, deadLetters);
+    void onDeadLettersSettled(MessageId floor, IdRangeSet deadLetters) {
+        core.sendDeadLettersSettled(floor, deadLetters);
     }
 
     void close() {
         isClosed = true;
-        context.origins.remove(this);
+        context.originCache.remove(this);
         owner.onClosed(this);
-        if (publisher.isContinuedByOthers()) {
-            core.drop();
+        if (publisher.isResentByOthers()) {
+            core.discardPending();
         }
         core.close();
         if (timer == null && !isFinished) {
@@ -235,34 +235,35 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
     }
 
     /** Forgets the local replica, too, because a channel may keep this object for as long as it lives. */
-    void queueDeleted() {
+    void onQueueDeleted() {
         replica = null;
         outbox = null;
-        context.origins.remove(this);
-        core.deleted();
+        context.originCache.remove(this);
+        core.onQueueDeleted();
     }
 
     @Override
     public void send(int leader, OriginMessage.ToLeader message) {
-        PeerOutbox way = outbox;
-        LocalReplica local = replica;
-        if (local != null) {
-            SerialExecutor there = local.executor();
-            if (here.loop() == there.loop()) {
-                there.run(() -> local.fromOrigin(message));
+        PeerOutbox currentOutbox = outbox;
+        LocalReplica localReplica = replica;
+        if (localReplica != null) {
+            SerialExecutor leaderExecutor = localReplica.executor();
+            if (executor.loop() == leaderExecutor.loop()) {
+                leaderExecutor.run(() -> localReplica.onOriginMessage(message));
             } else {
-                here.handOver(there, () -> local.fromOrigin(message));
+                executor.handOver(leaderExecutor, () -> localReplica.onOriginMessage(message));
             }
-        } else if (way != null) {
-            ByteBuffer frame = RemoteFrame.plain(RemoteFrame.TO_LEADER, incarnation);
+        } else if (currentOutbox != null) {
+            ByteBuffer frame = RemoteFrame.withoutPayload(RemoteFrame.TO_LEADER, incarnation);
             ByteBuffer head = OriginMessageCodec.encodeHead(message);
             if (message instanceof OriginMessage.Publish publish) {
                 ByteBuffer header = ByteBuffer.wrap(publish.message().header());
                 byte[] body = publish.message().body();
                 if (context.replicas.mayShareBody(publish.message())) {
-                    way.sendShared(TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, body, frame, head, header);
+                    currentOutbox.sendShared(
+                            TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, body, frame, head, header);
                 } else {
-                    way.send(
+                    currentOutbox.send(
                             TrafficClass.CLIENT,
                             PeerServiceId.QUEUE_CLIENTS,
                             frame,
@@ -271,18 +272,18 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
                             ByteBuffer.wrap(body));
                 }
             } else {
-                way.send(TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame, head);
+                currentOutbox.send(TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame, head);
             }
         }
     }
 
     @Override
-    public void answered(long number, boolean isConfirmed) {
-        publisher.answered(number, isConfirmed);
+    public void onResult(long number, boolean isConfirmed) {
+        publisher.onPublishResult(number, isConfirmed);
     }
 
     @Override
-    public void finished() {
+    public void onFinished() {
         isFinished = true;
         if (timer != null) {
             timer.cancel();

@@ -19,66 +19,66 @@ import java.util.concurrent.TimeUnit;
  */
 final class PublisherOrigins implements PublisherOrigin.Owner {
     /** The metadata has just been applied, and the local replica is still being opened. */
-    private static final long REPLICA_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long REPLICA_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final QueueRoute queue;
+    private final QueueRoute route;
     private final OriginContext context;
     private final ConcurrentHashMap<Publisher, PublisherOrigin> byPublisher = new ConcurrentHashMap<>();
     /** Also the origins of closed channels whose publishes are not answered yet. */
     private final ConcurrentHashMap<Long, PublisherOrigin> byChannel = new ConcurrentHashMap<>();
 
     /** From a tick without a response until the next response, leader or link. */
-    private volatile boolean isSilent;
+    private volatile boolean isLeaderUnresponsive;
 
-    PublisherOrigins(QueueRoute queue, OriginContext context) {
-        this.queue = queue;
+    PublisherOrigins(QueueRoute route, OriginContext context) {
+        this.route = route;
         this.context = context;
     }
 
     void publish(Publisher publisher, long number, Message message) {
-        PublisherOrigin origin = origin(publisher);
-        if (queue.lead().isLost() && publisher.deadLetterSource() == null) {
-            publisher.answered(number, false);
+        PublisherOrigin origin = getOrOpenOrigin(publisher);
+        if (route.leader().isLost() && publisher.deadLetterSource() == null) {
+            publisher.onPublishResult(number, false);
         } else {
             origin.publish(number, message, false);
         }
     }
 
-    void publishAgain(Publisher publisher, long number, Message message) {
-        origin(publisher).publish(number, message, true);
+    void republish(Publisher publisher, long number, Message message) {
+        getOrOpenOrigin(publisher).publish(number, message, true);
     }
 
     void settle(Publisher publisher, long number, IdRangeSet ids) {
-        PublisherOrigin origin = origin(publisher);
-        if (queue.lead().isLost()) {
-            publisher.answered(number, false);
+        PublisherOrigin origin = getOrOpenOrigin(publisher);
+        if (route.leader().isLost()) {
+            publisher.onPublishResult(number, false);
         } else {
             origin.settle(number, ids);
         }
     }
 
-    void deadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {
+    void onDeadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {
         PublisherOrigin origin = byPublisher.get(publisher);
         if (origin != null) {
-            origin.deadLettersSettled(floor, deadLetters);
+            origin.onDeadLettersSettled(floor, deadLetters);
         }
     }
 
-    void closed(Publisher publisher) {
+    void onPublisherClosed(Publisher publisher) {
         PublisherOrigin origin = byPublisher.get(publisher);
         if (origin != null) {
             origin.close();
         }
     }
 
-    private PublisherOrigin origin(Publisher publisher) {
+    private PublisherOrigin getOrOpenOrigin(Publisher publisher) {
         PublisherOrigin origin = byPublisher.get(publisher);
         return origin == null ? open(publisher) : origin;
     }
 
     private PublisherOrigin open(Publisher publisher) {
-        ChannelKey channel = new ChannelKey(context.selfNumber(), context.boot(), context.nextChannel());
-        PublisherOrigin origin = new PublisherOrigin(queue.incarnation(), publisher, channel, context, this);
+        ChannelKey channel = new ChannelKey(context.localNodeNumber(), context.boot(), context.nextChannelNumber());
+        PublisherOrigin origin = new PublisherOrigin(route.incarnation(), publisher, channel, context, this);
         byPublisher.put(publisher, origin);
         byChannel.put(channel.channel(), origin);
         connect(origin);
@@ -86,12 +86,12 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
     }
 
     boolean isStalled() {
-        return isSilent || queue.lead().node() == null;
+        return isLeaderUnresponsive || route.leader().node() == null;
     }
 
     @Override
     public void onStalled() {
-        isSilent = true;
+        isLeaderUnresponsive = true;
     }
 
     @Override
@@ -110,61 +110,61 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
 
     /** Connects all origins to the current leader. */
     void connect() {
-        isSilent = false;
-        byChannel.values().forEach(each -> each.executor().execute(() -> connect(each)));
+        isLeaderUnresponsive = false;
+        byChannel.values().forEach(origin -> origin.executor().execute(() -> connect(origin)));
     }
 
     /** The queue is deleted. */
-    void queueDeleted() {
-        byChannel.values().forEach(each -> each.executor().execute(each::queueDeleted));
+    void onQueueDeleted() {
+        byChannel.values().forEach(origin -> origin.executor().execute(origin::onQueueDeleted));
     }
 
     private void connect(PublisherOrigin origin) {
-        LeaderAndEpoch lead = queue.lead();
-        if (queue.isDeleted()) {
-            origin.queueDeleted();
-        } else if (lead.isLost()) {
-            origin.refuseAll();
-        } else if (lead.node() == null) {
-            origin.leadNowhere();
-        } else if (lead.node().equals(context.self())) {
-            connectHere(origin, lead.epoch());
+        LeaderAndEpoch leader = route.leader();
+        if (route.isDeleted()) {
+            origin.onQueueDeleted();
+        } else if (leader.isLost()) {
+            origin.nackAll();
+        } else if (leader.node() == null) {
+            origin.disconnect();
+        } else if (leader.node().equals(context.self())) {
+            connectLocal(origin, leader.epoch());
         } else {
-            PeerLink link = context.transport.link(lead.node());
-            int number = context.number(lead.node());
-            if (link == null || number == NodeNumbers.UNKNOWN) {
-                origin.leadNowhere();
+            PeerLink link = context.transport.link(leader.node());
+            int nodeNumber = context.nodeNumber(leader.node());
+            if (link == null || nodeNumber == NodeNumbers.UNKNOWN) {
+                origin.disconnect();
             } else {
-                origin.leadThere(link, number, lead.epoch());
+                origin.connectRemote(link, nodeNumber, leader.epoch());
             }
         }
     }
 
-    private void connectHere(PublisherOrigin origin, long epoch) {
-        LocalReplica replica = context.replicas.replica(queue.incarnation());
+    private void connectLocal(PublisherOrigin origin, long epoch) {
+        LocalReplica replica = context.replicas.replica(route.incarnation());
         if (replica != null) {
-            origin.leadHere(replica, context.selfNumber(), epoch);
+            origin.connectLocal(replica, context.localNodeNumber(), epoch);
             return;
         }
-        origin.leadNowhere();
+        origin.disconnect();
         if (!origin.isFinished()) {
-            origin.executor().schedule(() -> connect(origin), REPLICA_NANOS);
+            origin.executor().schedule(() -> connect(origin), REPLICA_POLL_NANOS);
         }
     }
 
-    /** A leader answers a channel of this node. @param from the calling executor */
-    void received(SerialExecutor from, OriginMessage.ToOrigin message) {
-        if (isSilent && message instanceof OriginMessage.PublishResult) {
-            isSilent = false;
+    /** A leader answers a channel of this node. @param callerExecutor the calling executor */
+    void onLeaderMessage(SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
+        if (isLeaderUnresponsive && message instanceof OriginMessage.PublishResult) {
+            isLeaderUnresponsive = false;
         }
         PublisherOrigin origin = byChannel.get(message.channel().channel());
         if (origin == null) {
             return;
         }
-        if (from.loop() == origin.executor().loop()) {
-            origin.executor().run(() -> origin.received(message));
+        if (callerExecutor.loop() == origin.executor().loop()) {
+            origin.executor().run(() -> origin.onLeaderMessage(message));
         } else {
-            from.handOver(origin.executor(), () -> origin.received(message));
+            callerExecutor.handOver(origin.executor(), () -> origin.onLeaderMessage(message));
         }
     }
 }

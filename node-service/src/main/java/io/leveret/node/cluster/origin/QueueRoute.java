@@ -13,9 +13,9 @@ final class QueueRoute {
     private final QueueName name;
     private final long incarnation;
     private final boolean isDurable;
-    private volatile LeaderAndEpoch lead;
+    private volatile LeaderAndEpoch leader;
     /** The last known leader, or else the first replica: errors name it. */
-    private volatile NodeName home;
+    private volatile NodeName homeNode;
 
     private volatile boolean isDeleted;
 
@@ -23,16 +23,16 @@ final class QueueRoute {
         this.name = placement.queue();
         this.incarnation = placement.incarnation();
         this.isDurable = isDurable;
-        this.home = homeOf(placement, self);
-        this.lead = LeaderAndEpoch.of(placement);
+        this.homeNode = homeNodeOf(placement, self);
+        this.leader = LeaderAndEpoch.of(placement);
     }
 
-    private static NodeName homeOf(QueuePlacement placement, NodeName otherwise) {
+    private static NodeName homeNodeOf(QueuePlacement placement, NodeName fallback) {
         if (placement.leader() != null) {
             return placement.leader();
         }
         return placement.replicas().isEmpty()
-                ? otherwise
+                ? fallback
                 : placement.replicas().get(0).node();
     }
 
@@ -44,8 +44,8 @@ final class QueueRoute {
         return incarnation;
     }
 
-    LeaderAndEpoch lead() {
-        return lead;
+    LeaderAndEpoch leader() {
+        return leader;
     }
 
     boolean isDeleted() {
@@ -54,30 +54,30 @@ final class QueueRoute {
 
     /** Takes a newer placement. @return whether origins must connect again */
     boolean update(QueuePlacement placement) {
-        LeaderAndEpoch before = lead;
-        LeaderAndEpoch now = LeaderAndEpoch.of(placement);
-        if (now.version() < before.version()) {
+        LeaderAndEpoch previous = leader;
+        LeaderAndEpoch current = LeaderAndEpoch.of(placement);
+        if (current.version() < previous.version()) {
             return false;
         }
-        home = homeOf(placement, home);
-        lead = now;
-        return !now.isSameLeader(before);
+        homeNode = homeNodeOf(placement, homeNode);
+        leader = current;
+        return !current.isSameLeader(previous);
     }
 
-    void delete() {
+    void markDeleted() {
         isDeleted = true;
     }
 
     /** The error for a client that needs the leader while there is none. */
-    QueueUnavailableException unavailable() {
+    QueueUnavailableException unavailableError() {
         return isDeleted
-                ? gone()
-                : new QueueUnavailableException("home node '" + home + "' of " + (isDurable ? "durable " : "")
+                ? deletedError()
+                : new QueueUnavailableException("home node '" + homeNode + "' of " + (isDurable ? "durable " : "")
                         + "queue " + name + " is down or inaccessible");
     }
 
     /** The error for a client whose queue was deleted. */
-    QueueUnavailableException gone() {
+    QueueUnavailableException deletedError() {
         return new QueueUnavailableException("no queue " + name);
     }
 }

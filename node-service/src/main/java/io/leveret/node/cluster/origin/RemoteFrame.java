@@ -18,7 +18,7 @@ import java.util.Map;
 final class RemoteFrame {
     static final byte SUBSCRIBE = 1;
     static final byte SETTLE = 2;
-    static final byte GIVE_BACK = 3;
+    static final byte RETURN_UNDELIVERED = 3;
     static final byte PAUSE = 4;
     static final byte RESUME = 5;
     static final byte GET = 6;
@@ -27,10 +27,10 @@ final class RemoteFrame {
     /** An {@link io.leveret.node.cluster.replication.core.OriginMessage} to a leader. */
     static final byte TO_LEADER = 9;
     /** Asks for the message ids of the deliveries. */
-    static final byte IDENTIFY = 10;
+    static final byte REQUEST_MESSAGE_IDS = 10;
 
     static final byte LIMIT = 11;
-    /** See {@link LeaderSession#interrupt}. */
+    /** See {@link LeaderSession#reportInterruption}. */
     static final byte INTERRUPT = 12;
 
     static final byte SUBSCRIBED = 33;
@@ -38,14 +38,14 @@ final class RemoteFrame {
     static final byte NOT_LEADER = 35;
     static final byte DELIVER = 36;
     static final byte CANCELLED = 37;
-    static final byte GOT = 38;
+    static final byte GET_RESULT = 38;
     /** An {@link io.leveret.node.cluster.replication.core.OriginMessage} to an origin. */
     static final byte TO_ORIGIN = 39;
     /** The message id of a delivery; number 0: the ids of all earlier deliveries have been sent. */
-    static final byte IDENTIFIED = 40;
+    static final byte MESSAGE_ID = 40;
 
     static final int HEAD_BYTES = 9;
-    private static final int WANTS_IDS = 8;
+    private static final int NEEDS_MESSAGE_IDS = 8;
     private static final int IS_PERSISTENT = 1;
     private static final int IS_FLAGGED = 2;
     private static final Settlement[] SETTLEMENTS = Settlement.values();
@@ -53,48 +53,53 @@ final class RemoteFrame {
 
     private RemoteFrame() {}
 
-    static ByteBuffer plain(byte type, long session) {
-        return start(type, session, 0).flip();
+    static ByteBuffer withoutPayload(byte type, long sessionId) {
+        return allocateFrame(type, sessionId, 0).flip();
     }
 
-    static ByteBuffer withNumber(byte type, long session, long number) {
-        return start(type, session, 8).putLong(number).flip();
+    static ByteBuffer withNumber(byte type, long sessionId, long number) {
+        return allocateFrame(type, sessionId, 8).putLong(number).flip();
     }
 
-    static ByteBuffer settle(long session, long from, long to, Settlement settlement) {
-        return start(SETTLE, session, 17)
+    static ByteBuffer settle(long sessionId, long from, long to, Settlement settlement) {
+        return allocateFrame(SETTLE, sessionId, 17)
                 .putLong(from)
                 .putLong(to)
                 .put((byte) settlement.ordinal())
                 .flip();
     }
 
-    static Settlement settlement(ByteBuffer in) {
-        return one(SETTLEMENTS, in.get());
+    static Settlement readSettlement(ByteBuffer in) {
+        return byOrdinal(SETTLEMENTS, in.get());
     }
 
-    static ByteBuffer cancelled(long session, CancelReason reason) {
-        return start(CANCELLED, session, 1).put((byte) reason.ordinal()).flip();
+    static ByteBuffer cancelled(long sessionId, CancelReason reason) {
+        return allocateFrame(CANCELLED, sessionId, 1)
+                .put((byte) reason.ordinal())
+                .flip();
     }
 
-    static CancelReason reason(ByteBuffer in) {
-        return one(REASONS, in.get());
+    static CancelReason readCancelReason(ByteBuffer in) {
+        return byOrdinal(REASONS, in.get());
     }
 
-    private static <T> T one(T[] values, int ordinal) {
+    private static <T> T byOrdinal(T[] values, int ordinal) {
         if (ordinal < 0 || ordinal >= values.length) {
             throw new IllegalArgumentException("no value has the number " + ordinal);
         }
         return values[ordinal];
     }
 
-    static ByteBuffer refused(long session, String reason) {
+    static ByteBuffer refused(long sessionId, String reason) {
         byte[] text = reason.getBytes(StandardCharsets.UTF_8);
-        return text(start(REFUSED, session, 4 + text.length), text).flip();
+        return text(allocateFrame(REFUSED, sessionId, 4 + text.length), text).flip();
     }
 
-    static ByteBuffer got(long session, long request, long remaining) {
-        return start(GOT, session, 16).putLong(request).putLong(remaining).flip();
+    static ByteBuffer getResult(long sessionId, long requestId, long remaining) {
+        return allocateFrame(GET_RESULT, sessionId, 16)
+                .putLong(requestId)
+                .putLong(remaining)
+                .flip();
     }
 
     /**
@@ -102,15 +107,15 @@ final class RemoteFrame {
      * change of the leader.
      */
     static ByteBuffer subscribe(
-            long session, long incarnation, long epoch, SubscriptionOptions options, boolean wantsIds) {
+            long sessionId, long incarnation, long epoch, SubscriptionOptions options, boolean needsMessageIds) {
         byte[] id = options.consumerId().getBytes(StandardCharsets.UTF_8);
         byte[] tag = options.consumerTag().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer out = start(SUBSCRIBE, session, 16 + 1 + 4 + 4 + 8 + id.length + tag.length);
+        ByteBuffer out = allocateFrame(SUBSCRIBE, sessionId, 16 + 1 + 4 + 4 + 8 + id.length + tag.length);
         out.putLong(incarnation).putLong(epoch);
         out.put((byte) ((options.isNoAck() ? 1 : 0)
                 | (options.isExclusive() ? 2 : 0)
                 | (options.isPassive() ? 4 : 0)
-                | (wantsIds ? WANTS_IDS : 0)));
+                | (needsMessageIds ? NEEDS_MESSAGE_IDS : 0)));
         out.putInt(options.prefetch()).putInt(priority(options.arguments()));
         return text(text(out, id), tag).flip();
     }
@@ -123,11 +128,11 @@ final class RemoteFrame {
     /**
      * The content of a subscribe frame.
      *
-     * @param wantsIds whether the subscriber asks for the message ids of its deliveries
+     * @param needsMessageIds whether the subscriber asks for the message ids of its deliveries
      */
-    record SubscribeRequest(SubscriptionOptions options, boolean wantsIds) {}
+    record SubscribeRequest(SubscriptionOptions options, boolean needsMessageIds) {}
 
-    static SubscribeRequest asked(ByteBuffer in) {
+    static SubscribeRequest readSubscribeRequest(ByteBuffer in) {
         int flags = in.get();
         int prefetch = in.getInt();
         int priority = in.getInt();
@@ -136,11 +141,11 @@ final class RemoteFrame {
         Map<String, Object> arguments = priority == 0 ? Map.of() : Map.of("x-priority", priority);
         SubscriptionOptions options = new SubscriptionOptions(
                 id, tag, (flags & 1) != 0, (flags & 2) != 0, prefetch, (flags & 4) != 0, arguments);
-        return new SubscribeRequest(options, (flags & WANTS_IDS) != 0);
+        return new SubscribeRequest(options, (flags & NEEDS_MESSAGE_IDS) != 0);
     }
 
-    static ByteBuffer identified(long session, long number, long epoch, long index) {
-        return start(IDENTIFIED, session, 24)
+    static ByteBuffer messageId(long sessionId, long number, long epoch, long index) {
+        return allocateFrame(MESSAGE_ID, sessionId, 24)
                 .putLong(number)
                 .putLong(epoch)
                 .putLong(index)
@@ -148,36 +153,37 @@ final class RemoteFrame {
     }
 
     /** The head of a frame whose message follows as two more parts: its properties, then its body. */
-    static ByteBuffer deliverHead(long session, long number, Message message, boolean isRedelivered) {
-        ByteBuffer out = start(DELIVER, session, 8 + messageHeadBytesMax(message));
-        return messageHead(out.putLong(number), message, isRedelivered).flip();
+    static ByteBuffer deliverHead(long sessionId, long number, Message message, boolean isRedelivered) {
+        ByteBuffer out = allocateFrame(DELIVER, sessionId, 8 + maxMessageHeadBytes(message));
+        return putMessageHead(out.putLong(number), message, isRedelivered).flip();
     }
 
     /** {@code number i64, key: text}, then a message: its head here, its properties and its body as two more parts. */
     static ByteBuffer replyHead(ReplyAddress to, Message message) {
         byte[] key = to.key().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer out = ByteBuffer.allocate(8 + 2 + key.length + messageHeadBytesMax(message));
-        return messageHead(text(out.putLong(to.number()), key), message, false).flip();
+        ByteBuffer out = ByteBuffer.allocate(8 + 2 + key.length + maxMessageHeadBytes(message));
+        return putMessageHead(text(out.putLong(to.number()), key), message, false)
+                .flip();
     }
 
     /** {@code number i64, key: text}: asks whether a channel is still open for replies. */
-    static ByteBuffer replyQuestion(ReplyAddress to) {
+    static ByteBuffer replyChannelQuery(ReplyAddress to) {
         byte[] key = to.key().getBytes(StandardCharsets.UTF_8);
         return text(ByteBuffer.allocate(8 + 2 + key.length).putLong(to.number()), key)
                 .flip();
     }
 
     /** Reads the address at the start of a reply or a reply question. */
-    static ReplyAddress replyAddress(int node, ByteBuffer in) {
+    static ReplyAddress readReplyAddress(int node, ByteBuffer in) {
         long number = in.getLong();
         return new ReplyAddress(node, number, text(in));
     }
 
-    private static int messageHeadBytesMax(Message message) {
+    private static int maxMessageHeadBytes(Message message) {
         return 1 + 8 + 3 * (message.exchange().length() + message.routingKey().length());
     }
 
-    private static ByteBuffer messageHead(ByteBuffer out, Message message, boolean isFlagged) {
+    private static ByteBuffer putMessageHead(ByteBuffer out, Message message, boolean isFlagged) {
         out.put((byte) ((message.isPersistent() ? IS_PERSISTENT : 0) | (isFlagged ? IS_FLAGGED : 0)));
         text(out, message.exchange().getBytes(StandardCharsets.UTF_8));
         text(out, message.routingKey().getBytes(StandardCharsets.UTF_8));
@@ -188,18 +194,18 @@ final class RemoteFrame {
     record DecodedMessage(Message message, boolean isFlagged) {}
 
     /** Reads the message that makes up the rest of a frame. */
-    static DecodedMessage message(ByteBuffer in) {
+    static DecodedMessage readMessage(ByteBuffer in) {
         int flags = in.get();
         String exchange = text(in);
         String routingKey = text(in);
-        byte[] header = bytes(in, in.getInt());
-        byte[] body = bytes(in, in.remaining());
+        byte[] header = readBytes(in, in.getInt());
+        byte[] body = readBytes(in, in.remaining());
         Message message = new Message(exchange, routingKey, header, body, (flags & IS_PERSISTENT) != 0);
         return new DecodedMessage(message, (flags & IS_FLAGGED) != 0);
     }
 
-    static ByteBuffer start(byte type, long session, int restBytes) {
-        return ByteBuffer.allocate(HEAD_BYTES + restBytes).put(type).putLong(session);
+    static ByteBuffer allocateFrame(byte type, long sessionId, int payloadBytes) {
+        return ByteBuffer.allocate(HEAD_BYTES + payloadBytes).put(type).putLong(sessionId);
     }
 
     private static ByteBuffer text(ByteBuffer out, byte[] text) {
@@ -207,10 +213,10 @@ final class RemoteFrame {
     }
 
     static String text(ByteBuffer in) {
-        return new String(bytes(in, in.getShort() & 0xffff), StandardCharsets.UTF_8);
+        return new String(readBytes(in, in.getShort() & 0xffff), StandardCharsets.UTF_8);
     }
 
-    private static byte[] bytes(ByteBuffer in, int length) {
+    private static byte[] readBytes(ByteBuffer in, int length) {
         if (length < 0 || length > in.remaining()) {
             throw new BufferUnderflowException();
         }

@@ -15,35 +15,35 @@ import java.util.function.Consumer;
 final class RemoteLeaderSession implements LeaderSession {
     private final PeerLink link;
     private final PeerOutbox outbox;
-    private final long number;
+    private final long sessionId;
     private final long incarnation;
     private final long epoch;
     private final OriginSubscription subscription;
-    private final Consumer<RemoteLeaderSession> whenClosed;
+    private final Consumer<RemoteLeaderSession> onClosed;
 
-    /** @param number names this session on the link; this node never uses it twice */
+    /** @param sessionId names this session on the link; this node never uses it twice */
     RemoteLeaderSession(
             PeerLink link,
-            long number,
+            long sessionId,
             long incarnation,
             long epoch,
             OriginSubscription subscription,
-            Consumer<RemoteLeaderSession> whenClosed) {
+            Consumer<RemoteLeaderSession> onClosed) {
         this.link = link;
         this.outbox = link.outbox(subscription.subscriber().executor());
-        this.number = number;
+        this.sessionId = sessionId;
         this.incarnation = incarnation;
         this.epoch = epoch;
         this.subscription = subscription;
-        this.whenClosed = whenClosed;
+        this.onClosed = onClosed;
     }
 
     SerialExecutor executor() {
         return subscription.subscriber().executor();
     }
 
-    long number() {
-        return number;
+    long sessionId() {
+        return sessionId;
     }
 
     PeerLink link() {
@@ -55,8 +55,8 @@ final class RemoteLeaderSession implements LeaderSession {
     }
 
     /** The link ended, and the session with it. */
-    void disconnected() {
-        subscription.disconnected(this);
+    void onDisconnected() {
+        subscription.onDisconnected(this);
     }
 
     private void send(ByteBuffer frame) {
@@ -66,62 +66,62 @@ final class RemoteLeaderSession implements LeaderSession {
     @Override
     public void open() {
         send(RemoteFrame.subscribe(
-                number,
+                sessionId,
                 incarnation,
                 epoch,
                 subscription.options(),
-                subscription.subscriber().wantsIds()));
+                subscription.subscriber().needsMessageIds()));
     }
 
     @Override
-    public void identify() {
-        send(RemoteFrame.plain(RemoteFrame.IDENTIFY, number));
+    public void requestMessageIds() {
+        send(RemoteFrame.withoutPayload(RemoteFrame.REQUEST_MESSAGE_IDS, sessionId));
     }
 
     @Override
     public void settle(long from, long to, Settlement settlement) {
-        send(RemoteFrame.settle(number, from, to, settlement));
+        send(RemoteFrame.settle(sessionId, from, to, settlement));
     }
 
     @Override
-    public void giveBack(long delivery) {
-        send(RemoteFrame.withNumber(RemoteFrame.GIVE_BACK, number, delivery));
+    public void returnUndelivered(long deliveryNumber) {
+        send(RemoteFrame.withNumber(RemoteFrame.RETURN_UNDELIVERED, sessionId, deliveryNumber));
     }
 
     @Override
-    public void limit(int unsettledMax) {
-        send(RemoteFrame.withNumber(RemoteFrame.LIMIT, number, unsettledMax));
+    public void setMaxUnsettled(int maxUnsettled) {
+        send(RemoteFrame.withNumber(RemoteFrame.LIMIT, sessionId, maxUnsettled));
     }
 
     @Override
     public void pause() {
-        send(RemoteFrame.plain(RemoteFrame.PAUSE, number));
+        send(RemoteFrame.withoutPayload(RemoteFrame.PAUSE, sessionId));
     }
 
     @Override
     public void resume() {
-        send(RemoteFrame.plain(RemoteFrame.RESUME, number));
+        send(RemoteFrame.withoutPayload(RemoteFrame.RESUME, sessionId));
     }
 
     @Override
-    public void get(long request) {
-        send(RemoteFrame.withNumber(RemoteFrame.GET, number, request));
+    public void get(long requestId) {
+        send(RemoteFrame.withNumber(RemoteFrame.GET, sessionId, requestId));
     }
 
     @Override
-    public void cancel(long seen) {
-        send(RemoteFrame.withNumber(RemoteFrame.CANCEL, number, seen));
+    public void cancel(long lastSeen) {
+        send(RemoteFrame.withNumber(RemoteFrame.CANCEL, sessionId, lastSeen));
     }
 
     @Override
     public void close() {
-        whenClosed.accept(this);
-        send(RemoteFrame.plain(RemoteFrame.CLOSE, number));
+        onClosed.accept(this);
+        send(RemoteFrame.withoutPayload(RemoteFrame.CLOSE, sessionId));
     }
 
     @Override
-    public void interrupt() {
-        send(RemoteFrame.plain(RemoteFrame.INTERRUPT, number));
+    public void reportInterruption() {
+        send(RemoteFrame.withoutPayload(RemoteFrame.INTERRUPT, sessionId));
     }
 
     @Override

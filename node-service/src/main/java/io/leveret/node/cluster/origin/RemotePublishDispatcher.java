@@ -28,7 +28,7 @@ final class RemotePublishDispatcher {
         SerialExecutor executor = replica.executor();
         Runnable task = () -> {
             // An error of the queue is contained here, so the credit still returns.
-            executor.run(() -> replica.fromOrigin(message));
+            executor.run(() -> replica.onOriginMessage(message));
             releaseCredit(link, creditBytes, replica);
         };
         if (link.executor() == executor.loop()) {
@@ -46,7 +46,7 @@ final class RemotePublishDispatcher {
         long bytes = (long) creditBytes + OVERHEAD_BYTES;
         int withheld = waitingBytes.addAndGet(bytes) > MAX_WAITING_BYTES ? creditBytes : 0;
         link.release(TrafficClass.CLIENT, creditBytes - withheld);
-        replica.afterPublishes(() -> {
+        replica.runAfterPublishes(() -> {
             waitingBytes.addAndGet(-bytes);
             link.release(TrafficClass.CLIENT, withheld);
         });

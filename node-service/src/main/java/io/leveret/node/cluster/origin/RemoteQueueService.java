@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * Sessions of consumers end with their link.
  */
 final class RemoteQueueService implements PeerService, PeerListener {
-    private static final byte FIRST_FROM_LEADER = 32;
+    private static final byte FIRST_LEADER_FRAME_TYPE = 32;
 
     private record ConsumerKey(long link, long session) {}
 
     private final OriginContext context;
     private final OriginSink localOrigins;
-    private final RemotePublishDispatcher publishes = new RemotePublishDispatcher();
-    private final AtomicLong sessionNumbers = new AtomicLong();
+    private final RemotePublishDispatcher publishDispatcher = new RemotePublishDispatcher();
+    private final AtomicLong sessionIdCounter = new AtomicLong();
     /** The sessions of this node's subscriptions with leaders on other nodes. */
     private final ConcurrentHashMap<Long, RemoteLeaderSession> sessions = new ConcurrentHashMap<>();
 
@@ -47,94 +47,95 @@ final class RemoteQueueService implements PeerService, PeerListener {
     }
 
     /** Makes the session of a subscription with a leader on another node. Called on the subscriber's executor. */
-    RemoteLeaderSession session(PeerLink link, long incarnation, long epoch, OriginSubscription subscription) {
-        RemoteLeaderSession made = new RemoteLeaderSession(
-                link, sessionNumbers.incrementAndGet(), incarnation, epoch, subscription, this::forget);
-        sessions.put(made.number(), made);
-        return made;
+    RemoteLeaderSession createSession(PeerLink link, long incarnation, long epoch, OriginSubscription subscription) {
+        RemoteLeaderSession session = new RemoteLeaderSession(
+                link, sessionIdCounter.incrementAndGet(), incarnation, epoch, subscription, this::removeSession);
+        sessions.put(session.sessionId(), session);
+        return session;
     }
 
     /** Counts the sessions with other nodes, in both directions. */
-    int openCount() {
+    int openSessionCount() {
         return sessions.size() + consumers.size();
     }
 
-    void forget(RemoteLeaderSession ended) {
-        sessions.remove(ended.number());
+    void removeSession(RemoteLeaderSession session) {
+        sessions.remove(session.sessionId());
     }
 
     @Override
-    public boolean releasesItself() {
+    public boolean releasesCreditManually() {
         return true;
     }
 
     @Override
-    public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer in) {
-        int bytes = in.remaining();
+    public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in) {
+        int creditBytes = in.remaining();
         byte type = in.get();
         long session = in.getLong();
         switch (type) {
             case RemoteFrame.TO_LEADER -> {
                 if (OriginMessageCodec.decode(in) instanceof OriginMessage.ToLeader message) {
-                    fromOrigin(link, bytes, session, message);
+                    onOriginMessage(link, creditBytes, session, message);
                 }
             }
             case RemoteFrame.TO_ORIGIN -> {
                 if (OriginMessageCodec.decode(in) instanceof OriginMessage.ToOrigin message) {
-                    localOrigins.toOrigin(session, link.executor(), message);
+                    localOrigins.sendToOrigin(session, link.executor(), message);
                 }
-                link.release(TrafficClass.CLIENT, bytes);
+                link.release(TrafficClass.CLIENT, creditBytes);
             }
-            case RemoteFrame.SUBSCRIBE -> subscribe(link, bytes, session, in);
+            case RemoteFrame.SUBSCRIBE -> subscribe(link, creditBytes, session, in);
             default -> {
-                if (type >= FIRST_FROM_LEADER) {
-                    RemoteLeaderSession found = sessions.get(session);
-                    Runnable task = fromLeader(found, type, in);
-                    if (type == RemoteFrame.DELIVER && found != null) {
-                        deliver(link, bytes, found.executor(), task);
+                if (type >= FIRST_LEADER_FRAME_TYPE) {
+                    RemoteLeaderSession leaderSession = sessions.get(session);
+                    Runnable task = decodeLeaderFrame(leaderSession, type, in);
+                    if (type == RemoteFrame.DELIVER && leaderSession != null) {
+                        deliver(link, creditBytes, leaderSession.executor(), task);
                     } else {
-                        handOver(link, bytes, found == null ? null : found.executor(), task);
+                        runAndReleaseCredit(
+                                link, creditBytes, leaderSession == null ? null : leaderSession.executor(), task);
                     }
                 } else {
-                    toConsumer(link, bytes, type, session, in);
+                    dispatchToConsumer(link, creditBytes, type, session, in);
                 }
             }
         }
     }
 
     @Override
-    public void onSharedFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte[] body, int bytes) {
+    public void onSharedFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte[] body, int creditBytes) {
         byte type = in.get();
         long incarnation = in.getLong();
         if (type != RemoteFrame.TO_LEADER
                 || !(OriginMessageCodec.decode(in, body) instanceof OriginMessage.Publish publish)) {
             throw new IllegalArgumentException("unexpected shared body in frame " + type);
         }
-        fromOrigin(link, bytes, incarnation, publish);
+        onOriginMessage(link, creditBytes, incarnation, publish);
     }
 
-    private void toConsumer(PeerLink link, int bytes, byte type, long session, ByteBuffer in) {
+    private void dispatchToConsumer(PeerLink link, int creditBytes, byte type, long session, ByteBuffer in) {
         ConsumerKey key = new ConsumerKey(link.number(), session);
         PeerConsumer consumer = type == RemoteFrame.CLOSE ? consumers.remove(key) : consumers.get(key);
         if (consumer == null) {
-            link.release(TrafficClass.CLIENT, bytes);
+            link.release(TrafficClass.CLIENT, creditBytes);
         } else {
-            handOver(link, bytes, consumer.executor(), consumer.received(type, in));
+            runAndReleaseCredit(link, creditBytes, consumer.executor(), consumer.decodeFrame(type, in));
         }
     }
 
     /** A publisher of another node publishes, or opens or closes its session. */
-    private void fromOrigin(PeerLink link, int bytes, long incarnation, OriginMessage.ToLeader message) {
+    private void onOriginMessage(PeerLink link, int creditBytes, long incarnation, OriginMessage.ToLeader message) {
         LocalReplica replica = context.replicas.replica(incarnation);
         if (replica == null) {
-            toOrigin(
+            sendToOrigin(
                     link.peer(),
                     incarnation,
                     link.executor(),
                     new OriginMessage.NotLeader(message.channel(), message.epoch(), message.session()));
-            link.release(TrafficClass.CLIENT, bytes);
+            link.release(TrafficClass.CLIENT, creditBytes);
         } else {
-            publishes.dispatch(link, bytes, replica, message);
+            publishDispatcher.dispatch(link, creditBytes, replica, message);
         }
     }
 
@@ -142,38 +143,38 @@ final class RemoteQueueService implements PeerService, PeerListener {
      * Sends the answer of a leader to a channel of another node. Called on the queue's executor. If the answer is lost,
      * the channel opens a new session and gets it again.
      */
-    void toOrigin(NodeName node, long incarnation, SerialExecutor from, OriginMessage.ToOrigin message) {
+    void sendToOrigin(NodeName node, long incarnation, SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
         PeerLink link = context.transport.link(node);
         if (link != null) {
-            link.outbox(from)
+            link.outbox(callerExecutor)
                     .send(
                             TrafficClass.CLIENT,
                             PeerServiceId.QUEUE_CLIENTS,
-                            RemoteFrame.plain(RemoteFrame.TO_ORIGIN, incarnation),
+                            RemoteFrame.withoutPayload(RemoteFrame.TO_ORIGIN, incarnation),
                             OriginMessageCodec.encodeHead(message));
         }
     }
 
-    private void subscribe(PeerLink link, int bytes, long session, ByteBuffer in) {
+    private void subscribe(PeerLink link, int creditBytes, long session, ByteBuffer in) {
         long incarnation = in.getLong();
         long epoch = in.getLong();
-        RemoteFrame.SubscribeRequest asked = RemoteFrame.asked(in);
+        RemoteFrame.SubscribeRequest request = RemoteFrame.readSubscribeRequest(in);
         LocalReplica replica = context.replicas.replica(incarnation);
         if (replica == null) {
             link.outbox(link.executor())
                     .send(
                             TrafficClass.CLIENT,
                             PeerServiceId.QUEUE_CLIENTS,
-                            RemoteFrame.plain(RemoteFrame.NOT_LEADER, session));
-            link.release(TrafficClass.CLIENT, bytes);
+                            RemoteFrame.withoutPayload(RemoteFrame.NOT_LEADER, session));
+            link.release(TrafficClass.CLIENT, creditBytes);
             return;
         }
         ConsumerKey key = new ConsumerKey(link.number(), session);
         LinkScheduler scheduler = schedulers.computeIfAbsent(
                 link.number(), number -> new LinkScheduler(() -> link.isWritable(TrafficClass.CLIENT)));
-        PeerConsumer consumer = new PeerConsumer(replica, epoch, link, scheduler, session, asked);
+        PeerConsumer consumer = new PeerConsumer(replica, epoch, link, scheduler, session, request);
         consumers.put(key, consumer);
-        handOver(link, bytes, replica.executor(), () -> {
+        runAndReleaseCredit(link, creditBytes, replica.executor(), () -> {
             if (!link.isOpen() || !consumer.open()) {
                 consumers.remove(key);
             }
@@ -184,36 +185,37 @@ final class RemoteQueueService implements PeerService, PeerListener {
      * Passes a delivery on. Its credit returns only when the send backlog of this node has capacity, which bounds what arrives
      * before a leader is told to pause. A client that blocks this moves its backlog to disk, or is disconnected within seconds.
      */
-    private void deliver(PeerLink link, int bytes, SerialExecutor to, Runnable task) {
-        run(link, to, () -> {
-            to.run(task);
+    private void deliver(PeerLink link, int creditBytes, SerialExecutor targetExecutor, Runnable task) {
+        runOn(link, targetExecutor, () -> {
+            targetExecutor.run(task);
             DeliveryMemory memory = context.replicas.deliveryMemory();
             if (memory.isBacklogFull()) {
                 memory.whenBacklogHasCapacity(
-                        () -> link.executor().execute(() -> link.release(TrafficClass.CLIENT, bytes)));
+                        () -> link.executor().execute(() -> link.release(TrafficClass.CLIENT, creditBytes)));
             } else {
-                link.release(TrafficClass.CLIENT, bytes);
+                link.release(TrafficClass.CLIENT, creditBytes);
             }
         });
     }
 
-    private static void run(PeerLink link, SerialExecutor to, Runnable task) {
-        if (link.executor() == to.loop()) {
+    private static void runOn(PeerLink link, SerialExecutor targetExecutor, Runnable task) {
+        if (link.executor() == targetExecutor.loop()) {
             task.run();
         } else {
-            link.executor().handOver(to, task);
+            link.executor().handOver(targetExecutor, task);
         }
     }
 
-    /** Runs the task on an executor, then gives the credit for its frame back. @param to null: there is no receiver */
-    private static void handOver(PeerLink link, int bytes, @Nullable SerialExecutor to, Runnable task) {
-        if (to == null) {
-            link.release(TrafficClass.CLIENT, bytes);
+    /** Runs the task on an executor, then gives the credit for its frame back. @param targetExecutor null: there is no receiver */
+    private static void runAndReleaseCredit(
+            PeerLink link, int creditBytes, @Nullable SerialExecutor targetExecutor, Runnable task) {
+        if (targetExecutor == null) {
+            link.release(TrafficClass.CLIENT, creditBytes);
             return;
         }
-        run(link, to, () -> {
-            to.run(task);
-            link.release(TrafficClass.CLIENT, bytes);
+        runOn(link, targetExecutor, () -> {
+            targetExecutor.run(task);
+            link.release(TrafficClass.CLIENT, creditBytes);
         });
     }
 
@@ -221,61 +223,61 @@ final class RemoteQueueService implements PeerService, PeerListener {
      * Reads a frame of a leader. It is read now, on the link's executor, where a broken frame closes the link; the
      * returned task runs on the subscriber's executor.
      */
-    private Runnable fromLeader(@Nullable RemoteLeaderSession session, byte type, ByteBuffer in) {
+    private Runnable decodeLeaderFrame(@Nullable RemoteLeaderSession session, byte type, ByteBuffer in) {
         if (session == null) {
             return () -> {};
         }
         LeaderSessionListener listener = session.listener();
         switch (type) {
             case RemoteFrame.SUBSCRIBED:
-                return () -> listener.opened(session);
+                return () -> listener.onOpened(session);
             case RemoteFrame.REFUSED:
-                sessions.remove(session.number());
+                sessions.remove(session.sessionId());
                 String reason = RemoteFrame.text(in);
-                return () -> listener.refused(session, reason);
+                return () -> listener.onRefused(session, reason);
             case RemoteFrame.NOT_LEADER:
-                sessions.remove(session.number());
-                return () -> listener.notLeader(session);
+                sessions.remove(session.sessionId());
+                return () -> listener.onNotLeader(session);
             case RemoteFrame.DELIVER:
                 long number = in.getLong();
-                RemoteFrame.DecodedMessage carried = RemoteFrame.message(in);
-                return () -> listener.delivered(session, number, carried.message(), carried.isFlagged());
-            case RemoteFrame.IDENTIFIED:
-                long delivery = in.getLong();
+                RemoteFrame.DecodedMessage decoded = RemoteFrame.readMessage(in);
+                return () -> listener.onDelivery(session, number, decoded.message(), decoded.isFlagged());
+            case RemoteFrame.MESSAGE_ID:
+                long deliveryNumber = in.getLong();
                 long messageEpoch = in.getLong();
                 long index = in.getLong();
-                return () -> listener.identified(session, delivery, messageEpoch, index);
+                return () -> listener.onMessageId(session, deliveryNumber, messageEpoch, index);
             case RemoteFrame.CANCELLED:
-                CancelReason why = RemoteFrame.reason(in);
-                return () -> listener.cancelled(session, why);
-            case RemoteFrame.GOT:
-                long request = in.getLong();
+                CancelReason cancelReason = RemoteFrame.readCancelReason(in);
+                return () -> listener.onCancelled(session, cancelReason);
+            case RemoteFrame.GET_RESULT:
+                long requestId = in.getLong();
                 long remaining = in.getLong();
-                return () -> listener.got(session, request, remaining);
+                return () -> listener.onGetCompleted(session, requestId, remaining);
             default:
                 throw new IllegalArgumentException("frame " + type + " from a leader");
         }
     }
 
     @Override
-    public void linkDown(PeerLink link) {
+    public void onLinkDown(PeerLink link) {
         schedulers.remove(link.number());
         sessions.values().forEach(session -> {
             if (session.link().equals(link)) {
-                sessions.remove(session.number());
-                session.executor().execute(session::disconnected);
+                sessions.remove(session.sessionId());
+                session.executor().execute(session::onDisconnected);
             }
         });
         consumers.forEach((key, consumer) -> {
             if (key.link() == link.number()) {
                 consumers.remove(key);
-                consumer.executor().execute(consumer::lost);
+                consumer.executor().execute(consumer::onLinkLost);
             }
         });
     }
 
     @Override
-    public void writable(PeerLink link, TrafficClass trafficClass) {
+    public void onWritable(PeerLink link, TrafficClass trafficClass) {
         LinkScheduler scheduler = schedulers.get(link.number());
         if (trafficClass == TrafficClass.CLIENT && scheduler != null) {
             scheduler.resumeNext();

@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
  * Asks every live data node how its clients use a queue, and responds to such queries. Nothing is known of the clients of a
  * node that has gone down or restarted, so that moment counts as a use of every queue.
  *
- * <p>Owned by one executor; {@link #idleNanos} and {@link #respond} are thread-safe. Bound: one round of {@link #MAX_QUEUES}
+ * <p>Owned by one executor; {@link #idleNanos} and {@link #respond} are thread-safe. Bound: one round of {@link #MAX_QUERIES_PER_ROUND}
  * queries is in flight, however many queues expire while a node is silent.
  */
 final class UsageQueries implements UsageSource, MajorityListener {
     /** The kind of the request, among those of {@link LeaderQuery}. */
-    static final byte KIND = 5;
+    static final byte TYPE_CODE = 5;
 
-    private static final int MAX_QUEUES = 4096;
+    private static final int MAX_QUERIES_PER_ROUND = 4096;
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** How long a responsive node of an older release gets to subscribe its consumers again. */
     private static final long RESUBSCRIBE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -48,8 +48,8 @@ final class UsageQueries implements UsageSource, MajorityListener {
     private final PeerRequests requests;
     private final LongFunction<@Nullable LocalUsage> localUsage;
     private final long graceNanos;
-    private final StallDetector stalls;
-    private final ArrayDeque<Query> waiting = new ArrayDeque<>();
+    private final StallDetector stallDetector;
+    private final ArrayDeque<Query> pendingQueries = new ArrayDeque<>();
     private boolean isRoundInFlight;
     private volatile @Nullable Long lastDepartureNanos;
     /** When this node last regained its majority; null while it has none. */
@@ -67,19 +67,19 @@ final class UsageQueries implements UsageSource, MajorityListener {
         this.executor = executor;
         this.requests = requests;
         this.localUsage = localUsage;
-        this.stalls = new StallDetector(executor, clock);
+        this.stallDetector = new StallDetector(executor, clock);
         store.addEarlyListener(this::beforeChange);
         this.resumedNanos = clock.nanoTime();
         store.addMajorityListener(this);
     }
 
     @Override
-    public void majorityLost() {
+    public void onMajorityLost() {
         resumedNanos = null;
     }
 
     @Override
-    public void majorityBack() {
+    public void onMajorityRegained() {
         resumedNanos = clock.nanoTime();
     }
 
@@ -88,7 +88,7 @@ final class UsageQueries implements UsageSource, MajorityListener {
         if (!delta.isReload() && delta.nodes().isEmpty()) {
             return;
         }
-        for (ClusterNode before : peers(store.cluster())) {
+        for (ClusterNode before : liveDataPeers(store.cluster())) {
             ClusterNode after = next.node(before.name());
             if (after == null || !after.isLive() || after.boot() != before.boot()) {
                 lastDepartureNanos = clock.nanoTime();
@@ -96,10 +96,10 @@ final class UsageQueries implements UsageSource, MajorityListener {
         }
     }
 
-    private List<ClusterNode> peers(ClusterImage image) {
+    private List<ClusterNode> liveDataPeers(ClusterImage image) {
         return image.nodes().values().stream()
-                .filter(each ->
-                        each.isLive() && !each.isWitness() && !each.name().equals(store.localNode()))
+                .filter(node ->
+                        node.isLive() && !node.isWitness() && !node.name().equals(store.localNode()))
                 .toList();
     }
 
@@ -107,73 +107,80 @@ final class UsageQueries implements UsageSource, MajorityListener {
     public CompletionStage<Long> idleNanos(long incarnation) {
         Query query = new Query(incarnation, new CompletableFuture<>());
         executor.execute(() -> {
-            waiting.add(query);
+            pendingQueries.add(query);
             startRound();
         });
         return query.result();
     }
 
     private void startRound() {
-        if (isRoundInFlight || waiting.isEmpty()) {
+        if (isRoundInFlight || pendingQueries.isEmpty()) {
             return;
         }
         isRoundInFlight = true;
         List<Query> round = new ArrayList<>();
-        while (!waiting.isEmpty() && round.size() < MAX_QUEUES) {
-            round.add(waiting.remove());
+        while (!pendingQueries.isEmpty() && round.size() < MAX_QUERIES_PER_ROUND) {
+            round.add(pendingQueries.remove());
         }
         ClusterImage image = store.cluster();
         boolean isSupported = new FeatureFlags(image).isEnabled(Feature.QUEUE_USAGE);
-        long[] idle = new long[round.size()];
-        Arrays.fill(idle, Long.MAX_VALUE);
-        CompletableFuture<?>[] responses = peers(image).stream()
-                .map(each -> isSupported ? query(each.name(), round, idle) : awaitResubscription(each.name(), idle))
+        long[] idleNanos = new long[round.size()];
+        Arrays.fill(idleNanos, Long.MAX_VALUE);
+        CompletableFuture<?>[] responses = liveDataPeers(image).stream()
+                .map(node -> isSupported
+                        ? query(node.name(), round, idleNanos)
+                        : awaitResubscription(node.name(), idleNanos))
                 .map(CompletionStage::toCompletableFuture)
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(responses)
-                .whenCompleteAsync((nothing, failure) -> finishRound(round, idle, failure == null), executor);
+                .whenCompleteAsync((ignored, failure) -> finishRound(round, idleNanos, failure == null), executor);
     }
 
-    private CompletionStage<Void> query(NodeName node, List<Query> round, long[] idle) {
-        ByteBuffer request = ByteBuffer.allocate(1 + Long.BYTES * round.size()).put(KIND);
-        round.forEach(each -> request.putLong(each.incarnation()));
-        return requests.ask(node, request.flip(), TIMEOUT_NANOS).thenAccept(response -> {
-            for (int i = 0; i < idle.length; i++) {
-                idle[i] = Math.min(
-                        idle[i],
-                        response instanceof PeerResponse.Success answered
-                                ? answered.payload().getLong()
+    private CompletionStage<Void> query(NodeName node, List<Query> round, long[] idleNanos) {
+        ByteBuffer request = ByteBuffer.allocate(1 + Long.BYTES * round.size()).put(TYPE_CODE);
+        round.forEach(query -> request.putLong(query.incarnation()));
+        return requests.request(node, request.flip(), TIMEOUT_NANOS).thenAccept(response -> {
+            for (int i = 0; i < idleNanos.length; i++) {
+                idleNanos[i] = Math.min(
+                        idleNanos[i],
+                        response instanceof PeerResponse.Success success
+                                ? success.payload().getLong()
                                 : UNKNOWN);
             }
         });
     }
 
     /** An older release cannot be asked. If it responds twice, some time apart, the leader has seen its consumers by then. */
-    private CompletionStage<Void> awaitResubscription(NodeName node, long[] idle) {
+    private CompletionStage<Void> awaitResubscription(NodeName node, long[] idleNanos) {
         CompletableFuture<Boolean> isResponsive = new CompletableFuture<>();
         ping(node)
                 .thenAccept(first -> executor.schedule(
                         () -> ping(node).thenAccept(second -> isResponsive.complete(first && second)),
                         RESUBSCRIBE_NANOS));
-        return isResponsive.thenAccept(responded -> {
-            if (!responded) {
-                Arrays.fill(idle, UNKNOWN);
+        return isResponsive.thenAccept(hasResponded -> {
+            if (!hasResponded) {
+                Arrays.fill(idleNanos, UNKNOWN);
             }
         });
     }
 
     /** Every release refuses a question about incarnation 0. */
     private CompletionStage<Boolean> ping(NodeName node) {
-        return requests.ask(node, new LeaderQuery.Statistics().request(0, 0), TIMEOUT_NANOS)
+        return requests.request(node, new LeaderQuery.Statistics().encodeRequest(0, 0), TIMEOUT_NANOS)
                 .thenApply(PeerResponse.Refused.class::isInstance);
     }
 
-    private void finishRound(List<Query> round, long[] idle, boolean isValid) {
+    private void finishRound(List<Query> round, long[] idleNanos, boolean isValid) {
         Long departure = lastDepartureNanos;
-        long max = departure == null ? Long.MAX_VALUE : clock.nanoTime() - departure;
-        for (int i = 0; i < idle.length; i++) {
+        long maxIdleNanos = departure == null ? Long.MAX_VALUE : clock.nanoTime() - departure;
+        for (int i = 0; i < idleNanos.length; i++) {
             Query query = round.get(i);
-            query.result().complete(isValid ? Math.min(Math.min(idle[i], max), local(query.incarnation())) : UNKNOWN);
+            query.result()
+                    .complete(
+                            isValid
+                                    ? Math.min(
+                                            Math.min(idleNanos[i], maxIdleNanos), localIdleNanos(query.incarnation()))
+                                    : UNKNOWN);
         }
         isRoundInFlight = false;
         startRound();
@@ -184,17 +191,17 @@ final class UsageQueries implements UsageSource, MajorityListener {
         ByteBuffer response = ByteBuffer.allocate(request.remaining());
         while (request.hasRemaining()) {
             long incarnation = request.getLong();
-            response.putLong(local(incarnation));
+            response.putLong(localIdleNanos(incarnation));
         }
         return response.flip();
     }
 
     /** A paused node has closed the connections of its clients, and a resumed one may not have read them yet. */
-    private long local(long incarnation) {
+    private long localIdleNanos(long incarnation) {
         LocalUsage usage = localUsage.apply(incarnation);
         Long resumed = resumedNanos;
         boolean isWithinGrace = resumed == null || clock.nanoTime() - resumed < graceNanos;
-        long idle = usage == null ? Long.MAX_VALUE : usage.idleNanos(isWithinGrace);
-        return store.hasMajority() && !stalls.isRecovering() ? idle : Math.min(idle, UNKNOWN);
+        long idleNanos = usage == null ? Long.MAX_VALUE : usage.idleNanos(isWithinGrace);
+        return store.hasMajority() && !stallDetector.isRecovering() ? idleNanos : Math.min(idleNanos, UNKNOWN);
     }
 }

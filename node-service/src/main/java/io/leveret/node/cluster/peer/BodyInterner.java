@@ -16,11 +16,11 @@ final class BodyInterner {
     private static final int MIN_BYTES = 64 << 10;
 
     private final AtomicReferenceArray<WeakReference<byte[]>> recent = new AtomicReferenceArray<>(SLOTS);
-    private final AtomicInteger next = new AtomicInteger();
+    private final AtomicInteger nextSlot = new AtomicInteger();
 
     void add(byte[] body) {
         if (body.length >= MIN_BYTES) {
-            recent.set(Math.floorMod(next.getAndIncrement(), SLOTS), new WeakReference<>(body));
+            recent.set(Math.floorMod(nextSlot.getAndIncrement(), SLOTS), new WeakReference<>(body));
         }
     }
 
@@ -29,9 +29,9 @@ final class BodyInterner {
         int length = bytes.remaining();
         for (int i = 0; i < SLOTS && length >= MIN_BYTES; i++) {
             WeakReference<byte[]> slot = recent.get(i);
-            byte[] known = slot == null ? null : slot.get();
-            if (known != null && bytes.equals(ByteBuffer.wrap(known))) {
-                return known;
+            byte[] cached = slot == null ? null : slot.get();
+            if (cached != null && bytes.equals(ByteBuffer.wrap(cached))) {
+                return cached;
             }
         }
         byte[] copy = new byte[length];

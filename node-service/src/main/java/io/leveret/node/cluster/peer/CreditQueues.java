@@ -8,63 +8,63 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The frames of a link that wait for the peer's credit: one queue for each class of traffic, served in the order of
- * {@link TrafficClass}. Owned by the link's executor, except {@link #charge} and {@link #isFull}. Bound: {@link #isOver}.
+ * {@link TrafficClass}. Owned by the link's executor, except {@link #charge} and {@link #isFull}. Bound: {@link #exceedsLimit}.
  */
 final class CreditQueues {
     private static final TrafficClass[] CLASSES = TrafficClass.values();
-    /** The set of all classes, as {@link #full} returns it. */
-    static final int ALL = (1 << TrafficClass.COUNT) - 1;
+    /** The set of all classes, as {@link #fullMask} returns it. */
+    static final int ALL_CLASSES = (1 << TrafficClass.COUNT) - 1;
 
     /** A leader may get a message of the maximum size from each of three nodes, and smaller ones beside them. */
-    private static final int LARGEST_AT_ONCE = 4;
+    private static final int MAX_OVERSIZED_MESSAGES = 4;
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no generic arrays
-    private final ArrayDeque<Segment>[] waiting = new ArrayDeque[TrafficClass.COUNT];
+    private final ArrayDeque<Segment>[] queues = new ArrayDeque[TrafficClass.COUNT];
 
-    private final long[] underWay = new long[TrafficClass.COUNT];
+    private final long[] inFlightBytes = new long[TrafficClass.COUNT];
 
     /** Payload bytes from the moment they enter an outbox until their credit returns. */
-    private final AtomicLongArray charged = new AtomicLongArray(TrafficClass.COUNT);
+    private final AtomicLongArray chargedBytes = new AtomicLongArray(TrafficClass.COUNT);
 
-    private final AtomicInteger filled = new AtomicInteger();
+    private final AtomicInteger filledMask = new AtomicInteger();
 
     private long waitingBytes;
 
     CreditQueues() {
-        for (int i = 0; i < waiting.length; i++) {
-            waiting[i] = new ArrayDeque<>();
+        for (int i = 0; i < queues.length; i++) {
+            queues[i] = new ArrayDeque<>();
         }
     }
 
     void charge(TrafficClass trafficClass, int bytes) {
-        if (charged.addAndGet(trafficClass.ordinal(), bytes) >= trafficClass.windowBytes) {
-            int backfill = trafficClass == TrafficClass.LIVE ? 1 << TrafficClass.BACKFILL.ordinal() : 0;
-            filled.accumulateAndGet(1 << trafficClass.ordinal() | backfill, (a, b) -> a | b);
+        if (chargedBytes.addAndGet(trafficClass.ordinal(), bytes) >= trafficClass.windowBytes) {
+            int backfillBit = trafficClass == TrafficClass.LIVE ? 1 << TrafficClass.BACKFILL.ordinal() : 0;
+            filledMask.accumulateAndGet(1 << trafficClass.ordinal() | backfillBit, (a, b) -> a | b);
         }
     }
 
     /** The classes that a charge has filled since the last call. Credit may have returned before the owner saw them full. */
-    int takeFilled() {
-        return filled.getAndSet(0);
+    int takeFilledMask() {
+        return filledMask.getAndSet(0);
     }
 
     /** Whether senders that can wait must wait. Backfill also waits for live traffic. */
     boolean isFull(TrafficClass trafficClass) {
-        return charged.get(trafficClass.ordinal()) >= trafficClass.windowBytes
+        return chargedBytes.get(trafficClass.ordinal()) >= trafficClass.windowBytes
                 || (trafficClass == TrafficClass.BACKFILL && isFull(TrafficClass.LIVE));
     }
 
     /** The classes that are full, a bit for each. */
-    int full() {
-        int full = 0;
+    int fullMask() {
+        int mask = 0;
         for (TrafficClass each : CLASSES) {
-            full |= isFull(each) ? 1 << each.ordinal() : 0;
+            mask |= isFull(each) ? 1 << each.ordinal() : 0;
         }
-        return full;
+        return mask;
     }
 
     void add(Segment segment) {
-        ArrayDeque<Segment> queue = waiting[segment.trafficClass().ordinal()];
+        ArrayDeque<Segment> queue = queues[segment.trafficClass().ordinal()];
         waitingBytes += retainedBytes(segment, queue.peekLast());
         queue.add(segment);
     }
@@ -83,26 +83,26 @@ final class CreditQueues {
      */
     void send(ToIntFunction<Segment> writer) {
         for (TrafficClass each : CLASSES) {
-            int index = each.ordinal();
-            ArrayDeque<Segment> queue = waiting[index];
-            boolean mayPass = each != TrafficClass.BACKFILL || waiting[TrafficClass.LIVE.ordinal()].isEmpty();
-            while (mayPass && !queue.isEmpty() && underWay[index] < each.windowBytes) {
+            int classIndex = each.ordinal();
+            ArrayDeque<Segment> queue = queues[classIndex];
+            boolean maySend = each != TrafficClass.BACKFILL || queues[TrafficClass.LIVE.ordinal()].isEmpty();
+            while (maySend && !queue.isEmpty() && inFlightBytes[classIndex] < each.windowBytes) {
                 Segment segment = queue.remove();
                 waitingBytes -= retainedBytes(segment, queue.peek());
                 int bodyBytes = writer.applyAsInt(segment);
                 charge(each, bodyBytes);
-                underWay[index] += segment.payloadBytes() + bodyBytes;
+                inFlightBytes[classIndex] += segment.payloadBytes() + bodyBytes;
             }
         }
     }
 
     /** The peer gives credit back. @return false for more than is in use */
-    boolean release(int index, long bytes) {
-        if (index < 0 || index >= TrafficClass.COUNT || bytes < 0 || bytes > underWay[index]) {
+    boolean release(int classIndex, long bytes) {
+        if (classIndex < 0 || classIndex >= TrafficClass.COUNT || bytes < 0 || bytes > inFlightBytes[classIndex]) {
             return false;
         }
-        underWay[index] -= bytes;
-        charged.addAndGet(index, -bytes);
+        inFlightBytes[classIndex] -= bytes;
+        chargedBytes.addAndGet(classIndex, -bytes);
         return true;
     }
 
@@ -111,19 +111,19 @@ final class CreditQueues {
     }
 
     /** Whether more waits than may. A few messages may each be as large as the bound. */
-    boolean isOver(long bytesMax) {
-        if (waitingBytes <= bytesMax) {
+    boolean exceedsLimit(long maxBytes) {
+        if (waitingBytes <= maxBytes) {
             return false;
         }
-        long largest = largest();
-        return waitingBytes > Math.max(bytesMax + largest, LARGEST_AT_ONCE * largest);
+        long largest = largestSegmentBytes();
+        return waitingBytes > Math.max(maxBytes + largest, MAX_OVERSIZED_MESSAGES * largest);
     }
 
-    private int largest() {
+    private int largestSegmentBytes() {
         int largest = 0;
-        for (ArrayDeque<Segment> queue : waiting) {
-            for (Segment each : queue) {
-                largest = Math.max(largest, (int) retainedBytes(each, null));
+        for (ArrayDeque<Segment> queue : queues) {
+            for (Segment segment : queue) {
+                largest = Math.max(largest, (int) retainedBytes(segment, null));
             }
         }
         return largest;
@@ -131,8 +131,8 @@ final class CreditQueues {
 
     /** The link has ended. */
     void clear() {
-        for (ArrayDeque<Segment> queue : waiting) {
-            queue.forEach(each -> each.bytes().release());
+        for (ArrayDeque<Segment> queue : queues) {
+            queue.forEach(segment -> segment.bytes().release());
             queue.clear();
         }
     }

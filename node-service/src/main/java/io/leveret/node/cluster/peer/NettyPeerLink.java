@@ -35,21 +35,21 @@ import org.slf4j.LoggerFactory;
  *
  * Frames wait for the peer's credit in one queue for each class of traffic, and the classes are served in the order of
  * {@link TrafficClass}. Owned by the executor of its sockets. Bounds: each class has its window and one segment sent and
- * not processed; for what waits for credit, see {@link #WAITING_BYTES_MAX}.
+ * not processed; for what waits for credit, see {@link #MAX_WAITING_BYTES}.
  */
 final class NettyPeerLink implements PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(NettyPeerLink.class);
     private static final TrafficClass[] CLASSES = TrafficClass.values();
     /** The tolerated silence has this many ticks. After a tick without traffic a ping is sent. */
-    private static final int TICKS_PER_SILENCE = 4;
+    private static final int TICKS_PER_TIMEOUT = 4;
 
     /** After so many ticks without a sign of the peer, the next connection is made. TCP would wait too long. */
-    private static final int SILENT_TICKS_MAX = TICKS_PER_SILENCE / 2;
+    private static final int MAX_SILENT_TICKS = TICKS_PER_TIMEOUT / 2;
 
     /** The peer keeps what it has sent until it knows that it has arrived. It is told after so many bytes or frames. */
-    private static final int UNREPORTED_BYTES_MAX = 256 << 10;
+    private static final int MAX_UNACKED_BYTES = 256 << 10;
 
-    private static final int UNREPORTED_FRAMES_MAX = 512;
+    private static final int MAX_UNACKED_FRAMES = 512;
 
     /** While a large frame arrives, the peer gets a ping after this many reads. Its probes wait behind that frame. */
     private static final int READS_PER_PING = 16;
@@ -60,7 +60,7 @@ final class NettyPeerLink implements PeerLink {
      * A last resort, since every large sender has a window: with more bytes waiting for credit, the link is closed if
      * the peer returns none for a tick, or if direct memory runs short.
      */
-    static final long WAITING_BYTES_MAX = HeapBudget.STALLED_LINK.bytes();
+    static final long MAX_WAITING_BYTES = HeapBudget.STALLED_LINK.bytes();
 
     /**
      * The names of a link.
@@ -73,10 +73,10 @@ final class NettyPeerLink implements PeerLink {
     /**
      * When a connection or a link is closed.
      *
-     * @param silenceMillisMax the peer may say nothing for half of this time on one connection
-     * @param waitingBytesMax see {@link #WAITING_BYTES_MAX}
+     * @param peerTimeoutMillis the peer may say nothing for half of this time on one connection
+     * @param maxWaitingBytes see {@link #MAX_WAITING_BYTES}
      */
-    record Limits(long silenceMillisMax, long waitingBytesMax) {}
+    record Limits(long peerTimeoutMillis, long maxWaitingBytes) {}
 
     private final SerialExecutor executor;
     private final NodeName peer;
@@ -85,62 +85,62 @@ final class NettyPeerLink implements PeerLink {
     private final ByteBufAllocator allocator;
     private final PeerServices services;
     private final Limits limits;
-    private final Consumer<NettyPeerLink> ended;
+    private final Consumer<NettyPeerLink> closeCallback;
     private final ConcurrentHashMap<SerialExecutor, NettyPeerOutbox> outboxes = new ConcurrentHashMap<>();
     private final CRC32C crc = new CRC32C();
 
-    private final CreditQueues waiting = new CreditQueues();
-    private final SharedBodies bodies;
-    private boolean isBodyExpiryDue;
+    private final CreditQueues creditQueues = new CreditQueues();
+    private final SharedBodies sharedBodies;
+    private boolean isBodyExpiryScheduled;
     private boolean hasProgressSinceTick = true;
     private int readsInFrame;
-    private final AtomicLongArray released = new AtomicLongArray(TrafficClass.COUNT);
-    private final AtomicBoolean isCreditDue = new AtomicBoolean();
+    private final AtomicLongArray releasedBytes = new AtomicLongArray(TrafficClass.COUNT);
+    private final AtomicBoolean isCreditScheduled = new AtomicBoolean();
     /** A bit for each class that is not writable. The owner writes it, any thread reads it. */
-    private volatile int blocked;
+    private volatile int blockedMask;
 
     private volatile boolean isOpen = true;
     /** Null while the link is interrupted. */
     private volatile @Nullable Connection connection;
 
-    private final RetransmitBuffer sent = new RetransmitBuffer();
+    private final RetransmitBuffer retransmitBuffer = new RetransmitBuffer();
     /** Bytes of frames received over all connections, and what of them the peer was not told of. */
-    private long received;
+    private long receivedBytes;
 
-    private int unreportedBytes;
-    private int unreportedFrames;
-    private boolean isFlushDue;
-    private final RttTracker roundTrips = new RttTracker(new SystemClock());
-    private final AtomicBoolean isProbeDue = new AtomicBoolean();
-    private final AtomicLong probeTurns = new AtomicLong();
-    private final AtomicLong heardReads = new AtomicLong();
-    private long heardAtTick;
+    private int unackedBytes;
+    private int unackedFrames;
+    private boolean isFlushScheduled;
+    private final RttTracker rttTracker = new RttTracker(new SystemClock());
+    private final AtomicBoolean isProbeScheduled = new AtomicBoolean();
+    private final AtomicLong probeCounter = new AtomicLong();
+    private final AtomicLong readCount = new AtomicLong();
+    private long readCountAtLastTick;
     private int silentTicks;
     private boolean hasWrittenSinceTick;
-    private @Nullable Cancellable tick;
-    private @Nullable Runnable afterEnd;
+    private @Nullable Cancellable tickTimer;
+    private @Nullable Runnable afterClose;
     private boolean isStarted;
-    private boolean isEnded;
+    private boolean isCloseComplete;
 
-    /** @param ended told once that this link has ended, on its executor and before listeners hear of it */
+    /** @param closeCallback told once that this link has ended, on its executor and before listeners hear of it */
     NettyPeerLink(
-            AuthenticatedConnection first,
+            AuthenticatedConnection initialConnection,
             SerialExecutor executor,
             Identity identity,
             PeerServices services,
             Limits limits,
             BodyInterner interner,
-            Consumer<NettyPeerLink> ended) {
+            Consumer<NettyPeerLink> closeCallback) {
         this.executor = executor;
-        this.peer = first.peer();
-        this.peerBoot = first.boot();
+        this.peer = initialConnection.peer();
+        this.peerBoot = initialConnection.boot();
         this.identity = identity;
-        this.allocator = first.channel().alloc();
+        this.allocator = initialConnection.channel().alloc();
         this.services = services;
         this.limits = limits;
-        this.bodies = new SharedBodies(HeapBudget.REPLICATION_WINDOW.bytes(), interner);
-        this.ended = ended;
-        carry(first);
+        this.sharedBodies = new SharedBodies(HeapBudget.REPLICATION_WINDOW.bytes(), interner);
+        this.closeCallback = closeCallback;
+        attach(initialConnection);
     }
 
     /** One connection of this link. What an earlier one still brings is ignored: the peer sends it again. */
@@ -156,44 +156,44 @@ final class NettyPeerLink implements PeerLink {
         }
 
         @Override
-        public void heard() {
-            heardReads.incrementAndGet();
+        public void onBytesRead() {
+            readCount.incrementAndGet();
             if (++readsInFrame % READS_PER_PING == 0) {
-                ping();
+                sendPing();
             }
         }
 
         @Override
-        public void frame(int classByte, int service, ByteBuffer payload) {
+        public void onFrame(int classByte, int service, ByteBuffer payload) {
             if (isCurrent()) {
-                NettyPeerLink.this.frame(classByte, service, payload);
+                NettyPeerLink.this.handleFrame(classByte, service, payload);
             }
         }
 
         @Override
-        public void broken(String reason) {
+        public void onProtocolError(String reason) {
             if (isCurrent()) {
                 close(reason);
             }
         }
 
         @Override
-        public void closed() {
+        public void onClosed() {
             if (isCurrent()) {
                 interrupt("connection lost");
             }
         }
     }
 
-    private void carry(AuthenticatedConnection next) {
-        Connection made = new Connection(next.channel());
-        connection = made;
-        next.decoder().open(made);
+    private void attach(AuthenticatedConnection newConnection) {
+        Connection attached = new Connection(newConnection.channel());
+        connection = attached;
+        newConnection.decoder().switchSink(attached);
     }
 
     /** Whether this is the link that the peer's process means. */
-    boolean isOf(long boot, ResumePosition its) {
-        return peerBoot == boot && identity.id() == its.link();
+    boolean matches(long boot, ResumePosition peerPosition) {
+        return peerBoot == boot && identity.id() == peerPosition.linkId();
     }
 
     /**
@@ -202,59 +202,59 @@ final class NettyPeerLink implements PeerLink {
      * @return where the link goes on, or {@link ResumePosition#NONE} when it has ended
      */
     ResumePosition interrupt(String reason) {
-        executor.assertInside();
-        Connection last = connection;
-        if (isOpen && last != null) {
+        executor.assertInExecutor();
+        Connection oldConnection = connection;
+        if (isOpen && oldConnection != null) {
             LOG.info("link {} to {} is interrupted: {}", number(), peer, reason);
             connection = null;
-            blocked = CreditQueues.ALL;
-            last.channel.close();
+            blockedMask = CreditQueues.ALL_CLASSES;
+            oldConnection.channel.close();
             if (isStarted) {
-                services.listeners().forEach(each -> each.interrupted(this));
+                services.listeners().forEach(listener -> listener.onLinkInterrupted(this));
             }
         }
-        return isOpen ? new ResumePosition(identity.id(), received) : ResumePosition.NONE;
+        return isOpen ? new ResumePosition(identity.id(), receivedBytes) : ResumePosition.NONE;
     }
 
     /**
      * The next connection carries this link on.
      *
-     * @param its what the peer has received
+     * @param peerPosition what the peer has received
      * @return false when the link has ended, perhaps because the two sides do not fit together any more
      */
-    boolean goOn(AuthenticatedConnection next, ResumePosition its) {
-        executor.assertInside();
-        if (!isOpen || connection != null || !next.channel().isActive()) {
+    boolean resume(AuthenticatedConnection newConnection, ResumePosition peerPosition) {
+        executor.assertInExecutor();
+        if (!isOpen || connection != null || !newConnection.channel().isActive()) {
             return false;
         }
-        carry(next);
+        attach(newConnection);
         silentTicks = 0;
-        unreportedBytes = 0;
-        unreportedFrames = 0;
-        if (!sent.received(its.received())) {
-            close("protocol error: the peer acknowledged " + its.received() + " bytes, an invalid count");
+        unackedBytes = 0;
+        unackedFrames = 0;
+        if (!retransmitBuffer.acknowledge(peerPosition.receivedBytes())) {
+            close("protocol error: the peer acknowledged " + peerPosition.receivedBytes() + " bytes, an invalid count");
             return false;
         }
         LOG.info("link {} to {} resumed", number(), peer);
-        sent.again(this::write);
-        roundTrips.lost();
+        retransmitBuffer.resend(this::write);
+        rttTracker.onProbeLost();
         probe();
-        services.listeners().forEach(each -> each.resumed(this));
-        pump();
+        services.listeners().forEach(listener -> listener.onLinkResumed(this));
+        writeQueued();
         return true;
     }
 
     /** Tells the listeners; frames follow. */
     void start() {
-        executor.assertInside();
+        executor.assertInExecutor();
         if (!isOpen) {
             return;
         }
         isStarted = true;
         LOG.info("link {} to {} is up", number(), peer);
-        services.listeners().forEach(each -> each.linkUp(this));
+        services.listeners().forEach(listener -> listener.onLinkUp(this));
         if (connection == null) {
-            services.listeners().forEach(each -> each.interrupted(this));
+            services.listeners().forEach(listener -> listener.onLinkInterrupted(this));
         }
         probe();
         scheduleTick();
@@ -286,48 +286,48 @@ final class NettyPeerLink implements PeerLink {
     }
 
     @Override
-    public long reads() {
-        return heardReads.get();
+    public long readCount() {
+        return readCount.get();
     }
 
     @Override
     public long probe() {
-        if (isProbeDue.compareAndSet(false, true)) {
+        if (isProbeScheduled.compareAndSet(false, true)) {
             executor.run(this::sendProbe);
         }
-        return probeTurns.get();
+        return probeCounter.get();
     }
 
     private void sendProbe() {
-        isProbeDue.set(false);
-        probeTurns.incrementAndGet();
-        if (!roundTrips.isUnanswered()) {
-            roundTrips.sent();
-            ping(PeerFrame.PROBE_REQUEST);
+        isProbeScheduled.set(false);
+        probeCounter.incrementAndGet();
+        if (!rttTracker.isProbePending()) {
+            rttTracker.onProbeSent();
+            sendPing(PeerFrame.PROBE_REQUEST);
         }
     }
 
-    private void ping(byte... payload) {
-        write(control(PeerFrame.PING, ByteBuffer.wrap(payload)));
+    private void sendPing(byte... payload) {
+        write(encodeControlFrame(PeerFrame.PING, ByteBuffer.wrap(payload)));
     }
 
     private void onPing(ByteBuffer payload) {
         int kind = payload.hasRemaining() ? payload.get() : 0;
         if (kind == PeerFrame.PROBE_REQUEST) {
-            ping(PeerFrame.PROBE_RESPONSE);
+            sendPing(PeerFrame.PROBE_RESPONSE);
         } else if (kind == PeerFrame.PROBE_RESPONSE) {
-            roundTrips.answered();
+            rttTracker.onProbeResponse();
         }
     }
 
     @Override
     public @Nullable Long roundTripNanos() {
-        return roundTrips.nanos();
+        return rttTracker.rttNanos();
     }
 
     @Override
     public long unacknowledgedBytes() {
-        return sent.unacknowledgedBytes();
+        return retransmitBuffer.unacknowledgedBytes();
     }
 
     @Override
@@ -338,81 +338,81 @@ final class NettyPeerLink implements PeerLink {
     @Override
     public PeerOutbox outbox(SerialExecutor caller) {
         return outboxes.computeIfAbsent(
-                caller.loop(), key -> new NettyPeerOutbox(this, key, allocator, waiting, this::enqueue));
+                caller.loop(), key -> new NettyPeerOutbox(this, key, allocator, creditQueues, this::enqueue));
     }
 
     @Override
     public boolean isWritable(TrafficClass trafficClass) {
-        return isOpen && (blocked & 1 << trafficClass.ordinal()) == 0 && !waiting.isFull(trafficClass);
+        return isOpen && (blockedMask & 1 << trafficClass.ordinal()) == 0 && !creditQueues.isFull(trafficClass);
     }
 
     long receivedBytes() {
-        return received;
+        return receivedBytes;
     }
 
     long waitingBytes() {
-        return waiting.waitingBytes();
+        return creditQueues.waitingBytes();
     }
 
     /** Takes segments from an outbox and writes what credit allows; on the owner. */
     private void enqueue(List<Segment> segments) {
-        for (Segment each : segments) {
+        for (Segment segment : segments) {
             if (isOpen) {
-                waiting.add(each);
+                creditQueues.add(segment);
             } else {
-                each.bytes().release();
+                segment.bytes().release();
             }
         }
-        pump();
+        writeQueued();
     }
 
     /** Writes what credit allows; on the owner. */
-    private void pump() {
+    private void writeQueued() {
         if (!isOpen) {
             return;
         }
         if (connection != null) {
-            waiting.send(this::writeSegment);
+            creditQueues.send(this::writeSegment);
         }
-        if (waiting.waitingBytes() > limits.waitingBytesMax() && DirectMemory.isScarce() && closeIfBacklogged()) {
+        if (creditQueues.waitingBytes() > limits.maxWaitingBytes() && DirectMemory.isScarce() && closeIfBacklogged()) {
             return;
         }
-        int wasBlocked = blocked | waiting.takeFilled();
-        int stillBlocked = connection == null ? CreditQueues.ALL : waiting.full();
-        int freed = wasBlocked & ~stillBlocked;
-        blocked = stillBlocked;
+        int previousMask = blockedMask | creditQueues.takeFilledMask();
+        int currentMask = connection == null ? CreditQueues.ALL_CLASSES : creditQueues.fullMask();
+        int unblockedMask = previousMask & ~currentMask;
+        blockedMask = currentMask;
         for (TrafficClass each : CLASSES) {
-            if ((freed & 1 << each.ordinal()) != 0) {
-                services.listeners().forEach(listener -> listener.writable(this, each));
+            if ((unblockedMask & 1 << each.ordinal()) != 0) {
+                services.listeners().forEach(listener -> listener.onWritable(this, each));
             }
         }
     }
 
     private boolean closeIfBacklogged() {
-        if (waiting.isOver(limits.waitingBytesMax())) {
-            close("the peer is too slow: " + waiting.waitingBytes() + " bytes are waiting to be sent");
+        if (creditQueues.exceedsLimit(limits.maxWaitingBytes())) {
+            close("the peer is too slow: " + creditQueues.waitingBytes() + " bytes are waiting to be sent");
         }
         return !isOpen;
     }
 
     private int writeSegment(Segment segment) {
         byte[] body = segment.body();
-        int bodyBytes = body == null ? 0 : bodies.select(body, this::writeBody);
-        write(sent.keep(segment.bytes()));
-        if (body != null && !isBodyExpiryDue) {
-            isBodyExpiryDue = true;
+        int bodyBytes = body == null ? 0 : sharedBodies.select(body, this::writeBody);
+        write(retransmitBuffer.retain(segment.bytes()));
+        if (body != null && !isBodyExpiryScheduled) {
+            isBodyExpiryScheduled = true;
             expireBodies();
         }
         return bodyBytes;
     }
 
     private void writeBody(ByteBuffer... payload) {
-        write(sent.keep(control(PeerFrame.BODY, payload)));
+        write(retransmitBuffer.retain(encodeControlFrame(PeerFrame.BODY, payload)));
     }
 
     private void expireBodies() {
-        isBodyExpiryDue = isOpen && bodies.expire(this::writeBody);
-        if (isBodyExpiryDue) {
+        isBodyExpiryScheduled = isOpen && sharedBodies.expire(this::writeBody);
+        if (isBodyExpiryScheduled) {
             executor.schedule(this::expireBodies, BODY_EXPIRY_NANOS);
         }
     }
@@ -426,27 +426,27 @@ final class NettyPeerLink implements PeerLink {
         }
         current.channel.write(bytes, current.channel.voidPromise());
         hasWrittenSinceTick = true;
-        if (!isFlushDue) {
-            isFlushDue = true;
+        if (!isFlushScheduled) {
+            isFlushScheduled = true;
             executor.atEndOfBatch(this::flush);
         }
     }
 
     private void flush() {
-        isFlushDue = false;
+        isFlushScheduled = false;
         Connection current = connection;
         if (current != null) {
             current.channel.flush();
         }
     }
 
-    private void frame(int classByte, int service, ByteBuffer payload) {
+    private void handleFrame(int classByte, int service, ByteBuffer payload) {
         readsInFrame = 0;
         if (classByte != PeerFrame.CONTROL || service == PeerFrame.CREDIT || service == PeerFrame.BODY) {
-            count(PeerFrame.sizeOf(payload));
+            recordReceived(PeerFrame.sizeOf(payload));
         }
         if (classByte == PeerFrame.CONTROL) {
-            onControl(service, payload);
+            onControlFrame(service, payload);
             return;
         }
         PeerService handler = services.find(service);
@@ -456,58 +456,59 @@ final class NettyPeerLink implements PeerLink {
             return;
         }
         TrafficClass trafficClass = CLASSES[index];
-        int bytes = payload.remaining() + (index == classByte ? 0 : bodies.takeCredit());
+        int bytes = payload.remaining() + (index == classByte ? 0 : sharedBodies.takeCredit());
         try {
             if (index == classByte) {
-                handler.received(this, trafficClass, payload);
+                handler.onFrame(this, trafficClass, payload);
             } else {
-                handler.onSharedFrame(this, trafficClass, payload, bodies.selected(), bytes);
+                handler.onSharedFrame(this, trafficClass, payload, sharedBodies.selected(), bytes);
             }
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             LOG.warn("link service {} cannot decode a frame from {}", service, peer, e);
             close("protocol error: malformed frame for service " + service);
             return;
         }
-        if (!handler.releasesItself()) {
+        if (!handler.releasesCreditManually()) {
             release(trafficClass, bytes);
         }
     }
 
     /** A frame of the stream has arrived: the peer is told now and then. */
-    private void count(int bytes) {
-        received += bytes;
-        unreportedBytes += bytes;
-        unreportedFrames++;
-        if (unreportedBytes >= UNREPORTED_BYTES_MAX || unreportedFrames >= UNREPORTED_FRAMES_MAX) {
-            report();
+    private void recordReceived(int bytes) {
+        receivedBytes += bytes;
+        unackedBytes += bytes;
+        unackedFrames++;
+        if (unackedBytes >= MAX_UNACKED_BYTES || unackedFrames >= MAX_UNACKED_FRAMES) {
+            sendAck();
         }
     }
 
-    private void report() {
-        unreportedBytes = 0;
-        unreportedFrames = 0;
-        write(control(
-                PeerFrame.RECEIVED, ByteBuffer.allocate(8).putLong(received).flip()));
+    private void sendAck() {
+        unackedBytes = 0;
+        unackedFrames = 0;
+        write(encodeControlFrame(
+                PeerFrame.RECEIVED,
+                ByteBuffer.allocate(8).putLong(receivedBytes).flip()));
     }
 
-    private void onControl(int type, ByteBuffer payload) {
+    private void onControlFrame(int type, ByteBuffer payload) {
         if (type == PeerFrame.CREDIT && payload.remaining() == 9) {
             hasProgressSinceTick = true;
-            if (waiting.release(payload.get(), payload.getLong())) {
-                pump();
+            if (creditQueues.release(payload.get(), payload.getLong())) {
+                writeQueued();
             } else {
                 close("protocol error: the peer returned more credit than was in use");
             }
         } else if (type == PeerFrame.RECEIVED && payload.remaining() == 8) {
-            if (!sent.received(payload.getLong())) {
+            if (!retransmitBuffer.acknowledge(payload.getLong())) {
                 close("protocol error: the peer acknowledged data that was not sent");
             }
         } else if (type == PeerFrame.BODY) {
-            if (!bodies.onBody(payload)) {
+            if (!sharedBodies.onBodyFrame(payload)) {
                 close("protocol error: malformed shared body");
             }
         } else if (type == PeerFrame.END) {
-            end("closed by the peer");
+            closeLocally("closed by the peer");
         } else if (type == PeerFrame.PING) {
             onPing(payload);
         } else {
@@ -517,34 +518,34 @@ final class NettyPeerLink implements PeerLink {
 
     @Override
     public void release(TrafficClass trafficClass, int bytes) {
-        long total = released.addAndGet(trafficClass.ordinal(), bytes);
-        if (total >= trafficClass.windowBytes / 4 && isCreditDue.compareAndSet(false, true)) {
+        long total = releasedBytes.addAndGet(trafficClass.ordinal(), bytes);
+        if (total >= trafficClass.windowBytes / 4 && isCreditScheduled.compareAndSet(false, true)) {
             executor.run(this::sendCredit);
         }
     }
 
     private void sendCredit() {
-        isCreditDue.set(false);
+        isCreditScheduled.set(false);
         for (int i = 0; i < TrafficClass.COUNT; i++) {
-            long bytes = released.getAndSet(i, 0);
+            long bytes = releasedBytes.getAndSet(i, 0);
             if (bytes > 0 && isOpen) {
                 // A part of the stream, because credit that is lost with a connection would be missing for ever.
-                write(sent.keep(control(
+                write(retransmitBuffer.retain(encodeControlFrame(
                         PeerFrame.CREDIT,
                         ByteBuffer.allocate(9).put((byte) i).putLong(bytes).flip())));
             }
         }
     }
 
-    private ByteBuf control(int type, ByteBuffer... payload) {
+    private ByteBuf encodeControlFrame(int type, ByteBuffer... payload) {
         ByteBuf out = allocator.buffer(PeerFrame.sizeOf(payload));
         PeerFrame.append(out, crc, PeerFrame.CONTROL, type, payload);
         return out;
     }
 
     private void scheduleTick() {
-        long nanos = TimeUnit.MILLISECONDS.toNanos(limits.silenceMillisMax()) / TICKS_PER_SILENCE;
-        tick = executor.schedule(this::onTick, nanos);
+        long nanos = TimeUnit.MILLISECONDS.toNanos(limits.peerTimeoutMillis()) / TICKS_PER_TIMEOUT;
+        tickTimer = executor.schedule(this::onTick, nanos);
     }
 
     /**
@@ -555,16 +556,16 @@ final class NettyPeerLink implements PeerLink {
             return;
         }
         // A backlog that began during this tick gets a whole one.
-        hasProgressSinceTick = waiting.waitingBytes() == 0;
-        silentTicks = reads() == heardAtTick ? silentTicks + 1 : 0;
-        heardAtTick = reads();
+        hasProgressSinceTick = creditQueues.waitingBytes() == 0;
+        silentTicks = readCount() == readCountAtLastTick ? silentTicks + 1 : 0;
+        readCountAtLastTick = readCount();
         probe();
-        if (silentTicks >= SILENT_TICKS_MAX) {
-            interrupt("no data from the peer for " + limits.silenceMillisMax() / 2 + " ms");
-        } else if (unreportedFrames > 0) {
-            report();
+        if (silentTicks >= MAX_SILENT_TICKS) {
+            interrupt("no data from the peer for " + limits.peerTimeoutMillis() / 2 + " ms");
+        } else if (unackedFrames > 0) {
+            sendAck();
         } else if (!hasWrittenSinceTick) {
-            ping();
+            sendPing();
         }
         hasWrittenSinceTick = false;
         scheduleTick();
@@ -574,48 +575,48 @@ final class NettyPeerLink implements PeerLink {
     public void close(String reason) {
         executor.run(() -> {
             if (isOpen) {
-                write(control(PeerFrame.END, ByteBuffer.allocate(0)));
+                write(encodeControlFrame(PeerFrame.END, ByteBuffer.allocate(0)));
                 flush();
-                end(reason);
+                closeLocally(reason);
             }
         });
     }
 
-    private void end(String reason) {
+    private void closeLocally(String reason) {
         if (!isOpen) {
             return;
         }
         isOpen = false;
         LOG.info("link {} to {} ended: {}", number(), peer, reason);
-        Connection last = connection;
+        Connection oldConnection = connection;
         connection = null;
-        if (last != null) {
-            last.channel.close();
+        if (oldConnection != null) {
+            oldConnection.channel.close();
         }
-        if (tick != null) {
-            tick.cancel();
+        if (tickTimer != null) {
+            tickTimer.cancel();
         }
-        waiting.clear();
-        sent.clear();
-        bodies.clear();
+        creditQueues.clear();
+        retransmitBuffer.clear();
+        sharedBodies.clear();
         outboxes.clear();
-        ended.accept(this);
+        closeCallback.accept(this);
         if (isStarted) {
-            services.listeners().forEach(each -> each.linkDown(this));
+            services.listeners().forEach(listener -> listener.onLinkDown(this));
         }
-        isEnded = true;
-        if (afterEnd != null) {
-            afterEnd.run();
+        isCloseComplete = true;
+        if (afterClose != null) {
+            afterClose.run();
         }
     }
 
     /** Runs the task when this link has ended and the listeners know it. Any thread; may be called once. */
-    void whenEnded(Runnable task) {
+    void whenClosed(Runnable task) {
         executor.run(() -> {
-            if (isEnded) {
+            if (isCloseComplete) {
                 task.run();
             } else {
-                afterEnd = task;
+                afterClose = task;
             }
         });
     }

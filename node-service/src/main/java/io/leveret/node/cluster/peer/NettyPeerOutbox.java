@@ -16,111 +16,112 @@ import org.jspecify.annotations.Nullable;
  */
 final class NettyPeerOutbox implements PeerOutbox {
     private static final TrafficClass[] CLASSES = TrafficClass.values();
-    private static final int SEGMENT_BYTES_MIN = 2 << 10;
+    private static final int MIN_SEGMENT_BYTES = 2 << 10;
     /** Large enough to save system calls, small enough to keep the credit exact. */
-    private static final int SEGMENT_BYTES_MAX = 64 << 10;
+    private static final int MAX_SEGMENT_BYTES = 64 << 10;
     /** When more bytes than this are collected, they are passed to the link before the batch ends. */
-    private static final int COLLECTED_BYTES_MAX = 256 << 10;
+    private static final int MAX_BUFFERED_BYTES = 256 << 10;
 
     private final PeerLink link;
-    private final SerialExecutor caller;
+    private final SerialExecutor callerExecutor;
     private final ByteBufAllocator allocator;
-    private final CreditQueues credit;
-    private final Consumer<List<Segment>> taker;
+    private final CreditQueues creditQueues;
+    private final Consumer<List<Segment>> segmentSink;
     private final CRC32C crc = new CRC32C();
-    private final @Nullable ByteBuf[] open = new ByteBuf[TrafficClass.COUNT];
-    private final int[] openPayload = new int[TrafficClass.COUNT];
-    private final byte[] @Nullable [] openBody = new byte[TrafficClass.COUNT][];
-    private List<Segment> filled = new ArrayList<>();
-    private int collectedBytes;
-    private boolean isEndAnnounced;
+    private final @Nullable ByteBuf[] openSegments = new ByteBuf[TrafficClass.COUNT];
+    private final int[] openPayloadBytes = new int[TrafficClass.COUNT];
+    private final byte[] @Nullable [] openBodies = new byte[TrafficClass.COUNT][];
+    private List<Segment> sealedSegments = new ArrayList<>();
+    private int bufferedBytes;
+    private boolean isFlushScheduled;
 
-    /** @param taker takes the segments of a batch, on the executor of the link */
+    /** @param segmentSink takes the segments of a batch, on the executor of the link */
     NettyPeerOutbox(
             PeerLink link,
-            SerialExecutor caller,
+            SerialExecutor callerExecutor,
             ByteBufAllocator allocator,
-            CreditQueues credit,
-            Consumer<List<Segment>> taker) {
-        this.credit = credit;
+            CreditQueues creditQueues,
+            Consumer<List<Segment>> segmentSink) {
+        this.creditQueues = creditQueues;
         this.link = link;
-        this.caller = caller;
+        this.callerExecutor = callerExecutor;
         this.allocator = allocator;
-        this.taker = taker;
+        this.segmentSink = segmentSink;
     }
 
     @Override
-    public void send(TrafficClass trafficClass, PeerServiceId service, ByteBuffer... parts) {
-        append(trafficClass, service, null, parts);
+    public void send(TrafficClass trafficClass, PeerServiceId service, ByteBuffer... buffers) {
+        append(trafficClass, service, null, buffers);
     }
 
     @Override
-    public void sendShared(TrafficClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... parts) {
-        append(trafficClass, service, body, parts);
+    public void sendShared(TrafficClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... buffers) {
+        append(trafficClass, service, body, buffers);
     }
 
-    private void append(TrafficClass trafficClass, PeerServiceId service, byte @Nullable [] body, ByteBuffer... parts) {
-        caller.assertInside();
-        int size = PeerFrame.sizeOf(parts);
-        int payload = size - PeerFrame.HEADER_BYTES - PeerFrame.ADDRESS_BYTES;
-        if (payload > PeerTransport.PAYLOAD_BYTES_MAX) {
-            throw new IllegalArgumentException("a frame of " + payload + " bytes");
+    private void append(
+            TrafficClass trafficClass, PeerServiceId service, byte @Nullable [] body, ByteBuffer... buffers) {
+        callerExecutor.assertInExecutor();
+        int size = PeerFrame.sizeOf(buffers);
+        int payloadBytes = size - PeerFrame.HEADER_BYTES - PeerFrame.CLASS_AND_SERVICE_BYTES;
+        if (payloadBytes > PeerTransport.MAX_PAYLOAD_BYTES) {
+            throw new IllegalArgumentException("a frame of " + payloadBytes + " bytes");
         }
         if (!link.isOpen()) {
             return;
         }
         int index = trafficClass.ordinal();
-        ByteBuf segment = open[index];
-        boolean isOtherBody = body != null && openBody[index] != null && openBody[index] != body;
-        if (segment == null || segment.writableBytes() < size || isOtherBody) {
-            fill(trafficClass);
+        ByteBuf segment = openSegments[index];
+        boolean isDifferentBody = body != null && openBodies[index] != null && openBodies[index] != body;
+        if (segment == null || segment.writableBytes() < size || isDifferentBody) {
+            sealSegment(trafficClass);
             // Each segment is larger than those before it, because one that grows would be copied.
             // The next body ends a segment early, so a large one would stay mostly empty.
-            int growth = body == null ? 4 * collectedBytes : 0;
-            segment = allocator.buffer(Math.max(size, Math.min(SEGMENT_BYTES_MAX, SEGMENT_BYTES_MIN + growth)));
-            open[index] = segment;
+            int growth = body == null ? 4 * bufferedBytes : 0;
+            segment = allocator.buffer(Math.max(size, Math.min(MAX_SEGMENT_BYTES, MIN_SEGMENT_BYTES + growth)));
+            openSegments[index] = segment;
         }
-        PeerFrame.append(segment, crc, body == null ? index : index | PeerFrame.HAS_BODY, service.number(), parts);
+        PeerFrame.append(segment, crc, body == null ? index : index | PeerFrame.HAS_BODY, service.number(), buffers);
         if (body != null) {
-            openBody[index] = body;
+            openBodies[index] = body;
         }
-        credit.charge(trafficClass, payload);
-        openPayload[index] += payload;
-        collectedBytes += size;
-        if (collectedBytes > COLLECTED_BYTES_MAX) {
-            handOver();
-        } else if (!isEndAnnounced) {
-            isEndAnnounced = true;
-            caller.atEndOfBatch(this::endOfBatch);
+        creditQueues.charge(trafficClass, payloadBytes);
+        openPayloadBytes[index] += payloadBytes;
+        bufferedBytes += size;
+        if (bufferedBytes > MAX_BUFFERED_BYTES) {
+            flushToLink();
+        } else if (!isFlushScheduled) {
+            isFlushScheduled = true;
+            callerExecutor.atEndOfBatch(this::onEndOfBatch);
         }
     }
 
-    private void fill(TrafficClass trafficClass) {
+    private void sealSegment(TrafficClass trafficClass) {
         int index = trafficClass.ordinal();
-        ByteBuf segment = open[index];
+        ByteBuf segment = openSegments[index];
         if (segment != null) {
-            filled.add(new Segment(trafficClass, segment, openPayload[index], openBody[index]));
-            openBody[index] = null;
-            open[index] = null;
-            openPayload[index] = 0;
+            sealedSegments.add(new Segment(trafficClass, segment, openPayloadBytes[index], openBodies[index]));
+            openBodies[index] = null;
+            openSegments[index] = null;
+            openPayloadBytes[index] = 0;
         }
     }
 
-    private void endOfBatch() {
-        isEndAnnounced = false;
-        handOver();
+    private void onEndOfBatch() {
+        isFlushScheduled = false;
+        flushToLink();
     }
 
-    private void handOver() {
+    private void flushToLink() {
         for (TrafficClass each : CLASSES) {
-            fill(each);
+            sealSegment(each);
         }
-        collectedBytes = 0;
-        if (filled.isEmpty()) {
+        bufferedBytes = 0;
+        if (sealedSegments.isEmpty()) {
             return;
         }
-        List<Segment> batch = filled;
-        filled = new ArrayList<>();
-        link.executor().run(() -> taker.accept(batch));
+        List<Segment> batch = sealedSegments;
+        sealedSegments = new ArrayList<>();
+        link.executor().run(() -> segmentSink.accept(batch));
     }
 }

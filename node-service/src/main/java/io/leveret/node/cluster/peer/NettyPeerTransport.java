@@ -21,15 +21,15 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     private final PeerClient client;
 
     public NettyPeerTransport(PeerConfig config, EventLoops loops, Randomness randomness) {
-        this(config, loops, randomness, NettyPeerLink.WAITING_BYTES_MAX);
+        this(config, loops, randomness, NettyPeerLink.MAX_WAITING_BYTES);
     }
 
-    /** @param waitingBytesMax how much may wait for the credit of one peer before its link is closed */
-    NettyPeerTransport(PeerConfig config, EventLoops loops, Randomness randomness, long waitingBytesMax) {
-        this.links = new PeerLinks(config, loops, randomness, services, waitingBytesMax);
+    /** @param maxWaitingBytes how much may wait for the credit of one peer before its link is closed */
+    NettyPeerTransport(PeerConfig config, EventLoops loops, Randomness randomness, long maxWaitingBytes) {
+        this.links = new PeerLinks(config, loops, randomness, services, maxWaitingBytes);
         this.server = new PeerServer(links);
         this.client = new PeerClient(links, loops.next());
-        services.listen(new PeerExitDetector(client, services));
+        services.addListener(new PeerExitDetector(client, services));
     }
 
     /**
@@ -48,8 +48,8 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     }
 
     @Override
-    public void listen(PeerListener listener) {
-        services.listen(listener);
+    public void addListener(PeerListener listener) {
+        services.addListener(listener);
     }
 
     @Override
@@ -58,8 +58,8 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     }
 
     @Override
-    public void members(Map<NodeName, InetSocketAddress> members) {
-        client.members(members);
+    public void setMembers(Map<NodeName, InetSocketAddress> members) {
+        client.setMembers(members);
     }
 
     /**
@@ -73,9 +73,9 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     }
 
     /** Completes with whether the member's host refuses connections to its link port, which proves that no process runs. */
-    public CompletionStage<Boolean> isRefusing(NodeName member) {
+    public CompletionStage<Boolean> checkConnectionRefused(NodeName member) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        client.knock(member, outcome -> result.complete(outcome == PeerClient.ConnectProbeResult.REFUSED));
+        client.probePort(member, outcome -> result.complete(outcome == PeerClient.ConnectProbeResult.REFUSED));
         return result;
     }
 

@@ -29,15 +29,15 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerClient {
     private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
-    private static final int CONNECT_MILLIS_MAX = 2_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
     /** A peer that restarts is back within seconds, and its queues wait for the link. */
-    private static final long BACK_OFF_MILLIS_MIN = 50;
+    private static final long MIN_BACKOFF_MILLIS = 50;
 
-    private static final long BACK_OFF_MILLIS_MAX = 1_000;
+    private static final long MAX_BACKOFF_MILLIS = 1_000;
     /** A name server that does not answer blocks a thread for some seconds. */
-    private static final int LOOK_UP_THREADS = 4;
+    private static final int RESOLVER_THREADS = 4;
 
-    private static final int LOOK_UPS_WAITING_MAX = 100;
+    private static final int MAX_PENDING_LOOKUPS = 100;
 
     private final PeerLinks links;
     private final SerialExecutor executor;
@@ -45,7 +45,7 @@ final class PeerClient {
     /** Of all members, also of those that call this node. */
     private volatile Map<NodeName, InetSocketAddress> addresses = Map.of();
 
-    private final WorkerPool lookUps = new WorkerPool("peer-names", LOOK_UP_THREADS, LOOK_UPS_WAITING_MAX);
+    private final WorkerPool resolverPool = new WorkerPool("peer-names", RESOLVER_THREADS, MAX_PENDING_LOOKUPS);
     private boolean isClosed;
 
     PeerClient(PeerLinks links, SerialExecutor executor) {
@@ -54,20 +54,20 @@ final class PeerClient {
     }
 
     /** @param members an unresolved address is looked up for each attempt, because containers change their addresses */
-    void members(Map<NodeName, InetSocketAddress> members) {
+    void setMembers(Map<NodeName, InetSocketAddress> members) {
         Map<NodeName, InetSocketAddress> copy = Map.copyOf(members);
         addresses = copy;
         executor.run(() -> {
             targets.entrySet().removeIf(entry -> {
-                boolean isGone = !copy.containsKey(entry.getKey());
-                if (isGone) {
-                    entry.getValue().forget();
+                boolean isRemoved = !copy.containsKey(entry.getKey());
+                if (isRemoved) {
+                    entry.getValue().cancel();
                 }
-                return isGone;
+                return isRemoved;
             });
             copy.forEach((name, address) -> {
                 if (links.config().self().compareTo(name) < 0) {
-                    targets.computeIfAbsent(name, Target::new).at(address);
+                    targets.computeIfAbsent(name, Target::new).updateAddress(address);
                 }
             });
         });
@@ -76,179 +76,184 @@ final class PeerClient {
     void close() {
         executor.run(() -> {
             isClosed = true;
-            targets.values().forEach(Target::forget);
+            targets.values().forEach(Target::cancel);
             targets.clear();
         });
-        lookUps.close();
+        resolverPool.close();
     }
 
     /** Takes the result of a call. One method is called once, on any thread. */
     private interface ConnectCallback {
-        void proved(AuthenticatedConnection connection, ResumePosition point);
+        void onAuthenticated(AuthenticatedConnection connection, ResumePosition position);
 
-        void refused(String peer, PeerRefusal reason);
+        void onRefused(String peer, PeerRefusal reason);
 
-        void failed(String reason);
+        void onFailed(String reason);
     }
 
-    void probe(InetSocketAddress address, Consumer<PeerProbeResult> result) {
+    void probe(InetSocketAddress address, Consumer<PeerProbeResult> callback) {
         new OutboundConnection(address, "", new ConnectCallback() {
             @Override
-            public void proved(AuthenticatedConnection connection, ResumePosition point) {
-                result.accept(new PeerProbeResult.Accepted(connection.peer()));
+            public void onAuthenticated(AuthenticatedConnection connection, ResumePosition position) {
+                callback.accept(new PeerProbeResult.Accepted(connection.peer()));
             }
 
             @Override
-            public void refused(String peer, PeerRefusal reason) {
-                result.accept(new PeerProbeResult.Refused(peer.isEmpty() ? address.toString() : peer, reason));
+            public void onRefused(String peer, PeerRefusal reason) {
+                callback.accept(new PeerProbeResult.Refused(peer.isEmpty() ? address.toString() : peer, reason));
             }
 
             @Override
-            public void failed(String reason) {
-                result.accept(new PeerProbeResult.Unreachable(reason));
+            public void onFailed(String reason) {
+                callback.accept(new PeerProbeResult.Unreachable(reason));
             }
         });
     }
 
     /** What became of a connection that was closed as soon as it was open. */
     enum ConnectProbeResult {
-        ANSWERED,
+        CONNECTED,
         /** The machine says that nobody listens on the port. */
         REFUSED,
         /** Nobody answered, or the address is not known. */
         UNKNOWN
     }
 
-    /** Tries whether somebody listens on the port of a member. @param result is called once, on any thread */
-    void knock(NodeName member, Consumer<ConnectProbeResult> result) {
+    /** Tries whether somebody listens on the port of a member. @param callback is called once, on any thread */
+    void probePort(NodeName member, Consumer<ConnectProbeResult> callback) {
         InetSocketAddress address = addresses.get(member);
         if (address == null) {
-            result.accept(ConnectProbeResult.UNKNOWN);
+            callback.accept(ConnectProbeResult.UNKNOWN);
             return;
         }
         resolve(
                 address,
-                found -> connect(found, links.loops().group(), connected -> {
-                    Throwable failure = connected.cause();
-                    connected.channel().close();
+                resolved -> connect(resolved, links.loops().group(), future -> {
+                    Throwable failure = future.cause();
+                    future.channel().close();
                     boolean isRefused =
                             failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
-                    result.accept(
+                    callback.accept(
                             failure == null
-                                    ? ConnectProbeResult.ANSWERED
+                                    ? ConnectProbeResult.CONNECTED
                                     : isRefused ? ConnectProbeResult.REFUSED : ConnectProbeResult.UNKNOWN);
                 }),
-                failure -> result.accept(ConnectProbeResult.UNKNOWN));
+                failure -> callback.accept(ConnectProbeResult.UNKNOWN));
     }
 
-    private void resolve(InetSocketAddress named, Consumer<InetSocketAddress> then, Consumer<String> otherwise) {
-        if (!named.isUnresolved()) {
-            then.accept(named);
+    private void resolve(
+            InetSocketAddress address, Consumer<InetSocketAddress> onResolved, Consumer<String> onFailure) {
+        if (!address.isUnresolved()) {
+            onResolved.accept(address);
             return;
         }
         try {
-            lookUps.execute(() -> {
-                InetSocketAddress found = new InetSocketAddress(named.getHostString(), named.getPort());
-                if (found.isUnresolved()) {
-                    otherwise.accept("cannot resolve host " + named.getHostString());
+            resolverPool.execute(() -> {
+                InetSocketAddress resolved = new InetSocketAddress(address.getHostString(), address.getPort());
+                if (resolved.isUnresolved()) {
+                    onFailure.accept("cannot resolve host " + address.getHostString());
                 } else {
-                    then.accept(found);
+                    onResolved.accept(resolved);
                 }
             });
         } catch (RejectedExecutionException e) {
-            otherwise.accept("too many pending DNS lookups");
+            onFailure.accept("too many pending DNS lookups");
         }
     }
 
-    private static void connect(InetSocketAddress address, EventLoopGroup loops, ChannelFutureListener then) {
+    private static void connect(InetSocketAddress address, EventLoopGroup loops, ChannelFutureListener listener) {
         new Bootstrap()
                 .group(loops)
                 .channel(EventLoops.clientChannelType())
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .option(ChannelOption.AUTO_READ, false)
                 .handler(new ChannelInboundHandlerAdapter())
                 .connect(address)
-                .addListener(then);
+                .addListener(listener);
     }
 
     /** A connection attempt, to the end of the handshake. */
     private final class OutboundConnection implements PeerHandshake.Callback {
-        private final ConnectCallback then;
-        private final String expected;
-        private @Nullable Cancellable deadline;
+        private final ConnectCallback callback;
+        private final String expectedPeer;
+        private @Nullable Cancellable handshakeTimeout;
         private @Nullable Channel channel;
         private @Nullable PeerFrameDecoder decoder;
 
-        OutboundConnection(InetSocketAddress address, String expected, ConnectCallback then) {
-            this.expected = expected;
-            this.then = then;
+        OutboundConnection(InetSocketAddress address, String expectedPeer, ConnectCallback callback) {
+            this.expectedPeer = expectedPeer;
+            this.callback = callback;
             resolve(
                     address,
-                    found -> connect(found, links.groupFor(expected), connected -> {
-                        if (connected.isSuccess()) {
-                            begin(connected.channel(), found);
+                    resolved -> connect(resolved, links.groupFor(expectedPeer), future -> {
+                        if (future.isSuccess()) {
+                            startHandshake(future.channel(), resolved);
                         } else {
-                            then.failed(String.valueOf(connected.cause().getMessage()));
+                            callback.onFailed(String.valueOf(future.cause().getMessage()));
                         }
                     }),
-                    then::failed);
+                    callback::onFailed);
         }
 
-        private void begin(Channel connected, InetSocketAddress address) {
-            channel = connected;
+        private void startHandshake(Channel connectedChannel, InetSocketAddress address) {
+            channel = connectedChannel;
             PeerTls tls = links.config().tls();
             if (tls != null) {
-                tls.calling(connected, address).handshakeFuture().addListener(done -> {
-                    if (!done.isSuccess()) {
-                        links.tlsFailed(expected, done.cause());
-                    }
-                });
+                tls.addClientHandler(connectedChannel, address)
+                        .handshakeFuture()
+                        .addListener(future -> {
+                            if (!future.isSuccess()) {
+                                links.onTlsFailure(expectedPeer, future.cause());
+                            }
+                        });
             }
-            PeerHandshake handshake = PeerHandshake.calling(links.config(), connected, links.nonce(), this, expected);
-            PeerFrameDecoder made = new PeerFrameDecoder(handshake);
-            decoder = made;
-            connected.pipeline().addLast(made, PeerExceptionHandler.INSTANCE);
-            deadline = links.executorOf(connected)
+            PeerHandshake handshake =
+                    PeerHandshake.forInitiator(links.config(), connectedChannel, links.newNonce(), this, expectedPeer);
+            PeerFrameDecoder frameDecoder = new PeerFrameDecoder(handshake);
+            decoder = frameDecoder;
+            connectedChannel.pipeline().addLast(frameDecoder, PeerExceptionHandler.INSTANCE);
+            handshakeTimeout = links.executorOf(connectedChannel)
                     .schedule(
-                            () -> handshake.broken("handshake timed out"),
-                            TimeUnit.SECONDS.toNanos(PeerHandshake.SECONDS_MAX));
-            connected.config().setAutoRead(true);
+                            () -> handshake.onProtocolError("handshake timed out"),
+                            TimeUnit.SECONDS.toNanos(PeerHandshake.TIMEOUT_SECONDS));
+            connectedChannel.config().setAutoRead(true);
         }
 
         @Override
-        public ResumePosition pointOf(String peer, long peerBoot) {
-            return channel == null ? ResumePosition.NONE : links.pointOf(new NodeName(peer), peerBoot, channel);
+        public ResumePosition prepareResume(String peer, long peerBoot) {
+            return channel == null ? ResumePosition.NONE : links.prepareResume(new NodeName(peer), peerBoot, channel);
         }
 
         @Override
-        public void proved(String peer, long peerBoot, boolean isProbe, ResumePosition point) {
+        public void onAuthenticated(String peer, long peerBoot, boolean isProbe, ResumePosition position) {
             if (channel == null || decoder == null) {
                 throw new IllegalStateException("a handshake without a connection");
             }
             if (isProbe) {
-                hangUp();
-            } else if (deadline != null) {
-                deadline.cancel();
+                disconnect();
+            } else if (handshakeTimeout != null) {
+                handshakeTimeout.cancel();
             }
-            then.proved(new AuthenticatedConnection(channel, decoder, new NodeName(peer), peerBoot), point);
+            callback.onAuthenticated(
+                    new AuthenticatedConnection(channel, decoder, new NodeName(peer), peerBoot), position);
         }
 
         @Override
-        public void refused(String peer, PeerRefusal reason) {
-            hangUp();
-            then.refused(peer, reason);
+        public void onRefused(String peer, PeerRefusal reason) {
+            disconnect();
+            callback.onRefused(peer, reason);
         }
 
         @Override
-        public void failed(String reason) {
-            hangUp();
-            then.failed(reason);
+        public void onFailed(String reason) {
+            disconnect();
+            callback.onFailed(reason);
         }
 
-        private void hangUp() {
-            if (deadline != null) {
-                deadline.cancel();
+        private void disconnect() {
+            if (handshakeTimeout != null) {
+                handshakeTimeout.cancel();
             }
             if (decoder != null) {
                 decoder.stop();
@@ -263,77 +268,77 @@ final class PeerClient {
     private final class Target {
         private final NodeName name;
         private @Nullable InetSocketAddress address;
-        private boolean isBusy;
-        private boolean isForgotten;
-        private long backOffMillis = BACK_OFF_MILLIS_MIN;
-        private @Nullable Cancellable retry;
+        private boolean isActive;
+        private boolean isCancelled;
+        private long backoffMillis = MIN_BACKOFF_MILLIS;
+        private @Nullable Cancellable retryTimer;
 
         Target(NodeName name) {
             this.name = name;
         }
 
-        void at(InetSocketAddress current) {
-            boolean isNew = !current.equals(address);
-            address = current;
-            if (isNew && retry != null) {
-                retry.cancel();
-                retry = null;
-                backOffMillis = BACK_OFF_MILLIS_MIN;
+        void updateAddress(InetSocketAddress newAddress) {
+            boolean hasChanged = !newAddress.equals(address);
+            address = newAddress;
+            if (hasChanged && retryTimer != null) {
+                retryTimer.cancel();
+                retryTimer = null;
+                backoffMillis = MIN_BACKOFF_MILLIS;
             }
-            if (!isBusy && retry == null) {
-                call();
-            }
-        }
-
-        void forget() {
-            isForgotten = true;
-            if (retry != null) {
-                retry.cancel();
+            if (!isActive && retryTimer == null) {
+                startAttempt();
             }
         }
 
-        private void call() {
-            retry = null;
-            InetSocketAddress to = address;
-            if (isForgotten || isClosed || isBusy || to == null) {
+        void cancel() {
+            isCancelled = true;
+            if (retryTimer != null) {
+                retryTimer.cancel();
+            }
+        }
+
+        private void startAttempt() {
+            retryTimer = null;
+            InetSocketAddress remoteAddress = address;
+            if (isCancelled || isClosed || isActive || remoteAddress == null) {
                 return;
             }
-            isBusy = true;
-            new OutboundConnection(to, name.value(), new TargetCallback());
+            isActive = true;
+            new OutboundConnection(remoteAddress, name.value(), new TargetCallback());
         }
 
-        private void again(String reason) {
-            isBusy = false;
-            if (isForgotten || isClosed) {
+        private void scheduleReconnect(String reason) {
+            isActive = false;
+            if (isCancelled || isClosed) {
                 return;
             }
-            LOG.debug("reconnecting to {} in {} ms: {}", name, backOffMillis, reason);
-            long jitter = links.randomness().below(backOffMillis / 2 + 1);
-            retry = executor.schedule(this::call, TimeUnit.MILLISECONDS.toNanos(backOffMillis + jitter));
-            backOffMillis = Math.min(2 * backOffMillis, BACK_OFF_MILLIS_MAX);
+            LOG.debug("reconnecting to {} in {} ms: {}", name, backoffMillis, reason);
+            long jitter = links.randomness().nextLongBelow(backoffMillis / 2 + 1);
+            retryTimer = executor.schedule(this::startAttempt, TimeUnit.MILLISECONDS.toNanos(backoffMillis + jitter));
+            backoffMillis = Math.min(2 * backoffMillis, MAX_BACKOFF_MILLIS);
         }
 
-        private void connected(Channel channel) {
-            backOffMillis = BACK_OFF_MILLIS_MIN;
-            channel.closeFuture().addListener(closed -> executor.run(() -> again("connection closed")));
+        private void onConnected(Channel channel) {
+            backoffMillis = MIN_BACKOFF_MILLIS;
+            channel.closeFuture().addListener(closed -> executor.run(() -> scheduleReconnect("connection closed")));
         }
 
         private final class TargetCallback implements ConnectCallback {
             @Override
-            public void proved(AuthenticatedConnection connection, ResumePosition point) {
-                links.welcomed(connection, point);
-                executor.run(() -> connected(connection.channel()));
+            public void onAuthenticated(AuthenticatedConnection connection, ResumePosition position) {
+                links.onOutboundAuthenticated(connection, position);
+                executor.run(() -> onConnected(connection.channel()));
             }
 
             @Override
-            public void refused(String peer, PeerRefusal reason) {
-                links.refused(name.value(), reason);
-                executor.run(() -> again(reason.text()));
+            public void onRefused(String peer, PeerRefusal reason) {
+                links.onRefused(name.value(), reason);
+                executor.run(() -> scheduleReconnect(reason.text()));
             }
 
             @Override
-            public void failed(String reason) {
-                executor.run(() -> again(reason));
+            public void onFailed(String reason) {
+                executor.run(() -> scheduleReconnect(reason));
             }
         }
     }

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class PeerExitDetector implements PeerListener {
     /** When a process ends, its connections may break a moment before its port closes. */
-    private static final int ATTEMPTS = 5;
+    private static final int MAX_ATTEMPTS = 5;
 
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final PeerClient client;
     private final PeerServices services;
@@ -22,24 +22,25 @@ final class PeerExitDetector implements PeerListener {
     }
 
     @Override
-    public void interrupted(PeerLink link) {
+    public void onLinkInterrupted(PeerLink link) {
         // Later, so that all listeners hear of the interruption before they hear of the end.
-        link.executor().execute(() -> knock(link, ATTEMPTS));
+        link.executor().execute(() -> probePort(link, MAX_ATTEMPTS));
     }
 
-    private void knock(PeerLink link, int attempts) {
-        client.knock(link.peer(), result -> link.executor().execute(() -> judge(link, result, attempts)));
+    private void probePort(PeerLink link, int remainingAttempts) {
+        client.probePort(
+                link.peer(), result -> link.executor().execute(() -> onProbeResult(link, result, remainingAttempts)));
     }
 
-    private void judge(PeerLink link, PeerClient.ConnectProbeResult result, int attempts) {
+    private void onProbeResult(PeerLink link, PeerClient.ConnectProbeResult result, int remainingAttempts) {
         if (!link.isOpen() || link.isConnected()) {
             return;
         }
         if (result == PeerClient.ConnectProbeResult.REFUSED) {
-            services.listeners().forEach(each -> each.processEnded(link));
+            services.listeners().forEach(listener -> listener.onPeerExited(link));
             link.close("the peer's process has exited");
-        } else if (result == PeerClient.ConnectProbeResult.ANSWERED && attempts > 1) {
-            link.executor().schedule(() -> knock(link, attempts - 1), PAUSE_NANOS);
+        } else if (result == PeerClient.ConnectProbeResult.CONNECTED && remainingAttempts > 1) {
+            link.executor().schedule(() -> probePort(link, remainingAttempts - 1), RETRY_DELAY_NANOS);
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
  */
 final class PeerFrame {
     static final int HEADER_BYTES = 8;
-    static final int ADDRESS_BYTES = 2;
+    static final int CLASS_AND_SERVICE_BYTES = 2;
     /** The class byte of frames of the link itself. */
     static final int CONTROL = 0xff;
 
@@ -33,21 +33,21 @@ final class PeerFrame {
 
     static final byte PROBE_RESPONSE = 2;
 
-    static final int LENGTH_MAX = PeerTransport.PAYLOAD_BYTES_MAX + ADDRESS_BYTES;
+    static final int MAX_LENGTH = PeerTransport.MAX_PAYLOAD_BYTES + CLASS_AND_SERVICE_BYTES;
     /** Before the other side has proved the secret it may not make this node keep more than this. */
-    static final int HANDSHAKE_LENGTH_MAX = 2048;
+    static final int MAX_HANDSHAKE_LENGTH = 2048;
 
     private PeerFrame() {}
 
     /** Appends a frame. The buffer has room for it. */
-    static void append(ByteBuf out, CRC32C crc, int classByte, int service, ByteBuffer... parts) {
+    static void append(ByteBuf out, CRC32C crc, int classByte, int service, ByteBuffer... buffers) {
         int start = out.writerIndex();
         out.writeLong(0).writeShort(classByte << 8 | service);
-        for (ByteBuffer part : parts) {
-            if (part.hasArray()) {
-                out.writeBytes(part.array(), part.arrayOffset() + part.position(), part.remaining());
+        for (ByteBuffer buffer : buffers) {
+            if (buffer.hasArray()) {
+                out.writeBytes(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining());
             } else {
-                out.writeBytes(part.duplicate());
+                out.writeBytes(buffer.duplicate());
             }
         }
         int length = out.writerIndex() - start - HEADER_BYTES;
@@ -56,10 +56,10 @@ final class PeerFrame {
         out.setLong(start, (long) length << Integer.SIZE | crc.getValue());
     }
 
-    static int sizeOf(ByteBuffer... parts) {
-        int size = HEADER_BYTES + ADDRESS_BYTES;
-        for (ByteBuffer part : parts) {
-            size = Math.addExact(size, part.remaining());
+    static int sizeOf(ByteBuffer... buffers) {
+        int size = HEADER_BYTES + CLASS_AND_SERVICE_BYTES;
+        for (ByteBuffer buffer : buffers) {
+            size = Math.addExact(size, buffer.remaining());
         }
         return size;
     }

@@ -15,25 +15,25 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     /** Takes the frames of a connection, and its end. */
     interface Sink {
         /** Bytes have arrived, perhaps not a whole frame. */
-        default void heard() {}
+        default void onBytesRead() {}
 
-        void frame(int classByte, int service, ByteBuffer payload);
+        void onFrame(int classByte, int service, ByteBuffer payload);
 
         /** The other side violates the format. Nothing more is read. */
-        void broken(String reason);
+        void onProtocolError(String reason);
 
-        void closed();
+        void onClosed();
     }
 
-    private static final byte[] NONE = {};
+    private static final byte[] EMPTY = {};
 
     private final CRC32C crc = new CRC32C();
     private Sink sink;
-    private int lengthMax = PeerFrame.HANDSHAKE_LENGTH_MAX;
-    private boolean isBroken;
+    private int maxLength = PeerFrame.MAX_HANDSHAKE_LENGTH;
+    private boolean isStopped;
 
     /** The beginning of the next frame. The array is as long as that frame, or as its length field while that is incomplete. */
-    private byte[] partial = NONE;
+    private byte[] partial = EMPTY;
 
     private int partialBytes;
 
@@ -42,19 +42,19 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     }
 
     /** The handshake is done: the next frames go to another sink, and may be larger. */
-    void open(Sink next) {
-        sink = next;
-        lengthMax = PeerFrame.LENGTH_MAX;
+    void switchSink(Sink newSink) {
+        sink = newSink;
+        maxLength = PeerFrame.MAX_LENGTH;
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object read) {
-        ByteBuf bytes = (ByteBuf) read;
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
         try {
-            if (!isBroken) {
-                sink.heard();
+            if (!isStopped) {
+                sink.onBytesRead();
             }
-            while (!isBroken && bytes.isReadable()) {
+            while (!isStopped && bytes.isReadable()) {
                 if (partialBytes == 0) {
                     partial = new byte[bytes.readableBytes()];
                 }
@@ -62,7 +62,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
                 bytes.readBytes(partial, partialBytes, count);
                 partialBytes += count;
                 if (partialBytes == partial.length) {
-                    cut(partial);
+                    splitFrames(partial);
                 }
             }
         } finally {
@@ -71,39 +71,39 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     }
 
     /** Passes on the complete frames, and keeps the rest. */
-    private void cut(byte[] frames) {
-        partial = NONE;
+    private void splitFrames(byte[] frames) {
+        partial = EMPTY;
         partialBytes = 0;
         ByteBuffer view = ByteBuffer.wrap(frames);
-        int at = 0;
-        while (at < frames.length && !isBroken) {
+        int offset = 0;
+        while (offset < frames.length && !isStopped) {
             int size = Integer.BYTES;
-            if (frames.length - at >= size) {
-                int length = view.getInt(at);
-                if (length < PeerFrame.ADDRESS_BYTES || length > lengthMax) {
+            if (frames.length - offset >= size) {
+                int length = view.getInt(offset);
+                if (length < PeerFrame.CLASS_AND_SERVICE_BYTES || length > maxLength) {
                     fail("invalid frame length " + length);
                     return;
                 }
                 size = PeerFrame.HEADER_BYTES + length;
             }
-            if (frames.length - at < size) {
-                partial = Arrays.copyOfRange(frames, at, at + size);
-                partialBytes = frames.length - at;
+            if (frames.length - offset < size) {
+                partial = Arrays.copyOfRange(frames, offset, offset + size);
+                partialBytes = frames.length - offset;
                 return;
             }
-            dispatch(frames, view, at + PeerFrame.HEADER_BYTES, size - PeerFrame.HEADER_BYTES);
-            at += size;
+            dispatch(frames, view, offset + PeerFrame.HEADER_BYTES, size - PeerFrame.HEADER_BYTES);
+            offset += size;
         }
     }
 
-    private void dispatch(byte[] frames, ByteBuffer view, int from, int length) {
+    private void dispatch(byte[] frames, ByteBuffer view, int offset, int length) {
         crc.reset();
-        crc.update(frames, from, length);
-        if ((int) crc.getValue() == view.getInt(from - Integer.BYTES)) {
-            sink.frame(
-                    frames[from] & 0xff,
-                    frames[from + 1] & 0xff,
-                    view.slice(from + PeerFrame.ADDRESS_BYTES, length - PeerFrame.ADDRESS_BYTES));
+        crc.update(frames, offset, length);
+        if ((int) crc.getValue() == view.getInt(offset - Integer.BYTES)) {
+            sink.onFrame(
+                    frames[offset] & 0xff,
+                    frames[offset + 1] & 0xff,
+                    view.slice(offset + PeerFrame.CLASS_AND_SERVICE_BYTES, length - PeerFrame.CLASS_AND_SERVICE_BYTES));
         } else {
             fail("frame checksum mismatch");
         }
@@ -111,18 +111,18 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
 
     /** Nothing more is read from this socket. */
     void stop() {
-        isBroken = true;
+        isStopped = true;
     }
 
     private void fail(String reason) {
-        isBroken = true;
-        sink.broken(reason);
+        isStopped = true;
+        sink.onProtocolError(reason);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        partial = NONE;
-        isBroken = true;
-        sink.closed();
+        partial = EMPTY;
+        isStopped = true;
+        sink.onClosed();
     }
 }

@@ -30,29 +30,29 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
 
     static final int MAGIC = 0x4c56524c;
     /** A connection whose handshake takes longer is closed. */
-    static final int SECONDS_MAX = 5;
+    static final int TIMEOUT_SECONDS = 5;
 
     private static final int FLAG_PROBE = 1;
-    private static final int POINT_BYTES = 16;
+    private static final int POSITION_BYTES = 16;
 
     /** Takes the result of the handshake: one method is called once. */
     interface Callback {
         /** The caller asks where its link with this process of the peer, if there is one, goes on. */
-        default ResumePosition pointOf(String peer, long peerBoot) {
+        default ResumePosition prepareResume(String peer, long peerBoot) {
             return ResumePosition.NONE;
         }
 
         /**
          * Both sides have the same secret. The called node opens the link, or goes on with it, and sends {@link
-         * PeerHandshake#welcome}.
+         * PeerHandshake#sendWelcome}.
          *
-         * @param point of the other side
+         * @param position of the other side
          */
-        void proved(String peer, long peerBoot, boolean isProbe, ResumePosition point);
+        void onAuthenticated(String peer, long peerBoot, boolean isProbe, ResumePosition position);
 
-        void refused(String peer, PeerRefusal reason);
+        void onRefused(String peer, PeerRefusal reason);
 
-        void failed(String reason);
+        void onFailed(String reason);
     }
 
     private enum ExpectedFrame {
@@ -66,74 +66,81 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
     private final PeerConfig config;
     private final Channel channel;
     private final byte[] nonce;
-    private final Callback outcome;
-    private ExpectedFrame waiting;
+    private final Callback callback;
+    private ExpectedFrame expectedFrame;
     private boolean isProbe;
     private String peer;
     private long peerBoot;
     private @Nullable PeerProof proof;
 
     private PeerHandshake(
-            PeerConfig config, Channel channel, byte[] nonce, Callback outcome, ExpectedFrame first, String peer) {
+            PeerConfig config,
+            Channel channel,
+            byte[] nonce,
+            Callback callback,
+            ExpectedFrame initialFrame,
+            String peer) {
         this.config = config;
         this.channel = channel;
         this.nonce = nonce;
-        this.outcome = outcome;
-        this.waiting = first;
+        this.callback = callback;
+        this.expectedFrame = initialFrame;
         this.peer = peer;
     }
 
-    static PeerHandshake called(PeerConfig config, Channel channel, byte[] nonce, Callback outcome) {
+    static PeerHandshake forAcceptor(PeerConfig config, Channel channel, byte[] nonce, Callback callback) {
         return new PeerHandshake(
-                config, channel, nonce, outcome, ExpectedFrame.HELLO, String.valueOf(channel.remoteAddress()));
+                config, channel, nonce, callback, ExpectedFrame.HELLO, String.valueOf(channel.remoteAddress()));
     }
 
-    /** @param expected the name of the called node; empty for a probe, which accepts any */
-    static PeerHandshake calling(PeerConfig config, Channel channel, byte[] nonce, Callback outcome, String expected) {
-        PeerHandshake handshake = new PeerHandshake(config, channel, nonce, outcome, ExpectedFrame.CHALLENGE, expected);
-        handshake.isProbe = expected.isEmpty();
+    /** @param expectedPeer the name of the called node; empty for a probe, which accepts any */
+    static PeerHandshake forInitiator(
+            PeerConfig config, Channel channel, byte[] nonce, Callback callback, String expectedPeer) {
+        PeerHandshake handshake =
+                new PeerHandshake(config, channel, nonce, callback, ExpectedFrame.CHALLENGE, expectedPeer);
+        handshake.isProbe = expectedPeer.isEmpty();
         handshake.sendHello();
         return handshake;
     }
 
     private void sendHello() {
-        byte[] caller = config.self().value().getBytes(StandardCharsets.UTF_8);
-        byte[] called = peer.getBytes(StandardCharsets.UTF_8);
-        ByteBuffer out = ByteBuffer.allocate(64 + caller.length + called.length);
+        byte[] initiator = config.self().value().getBytes(StandardCharsets.UTF_8);
+        byte[] acceptor = peer.getBytes(StandardCharsets.UTF_8);
+        ByteBuffer out = ByteBuffer.allocate(64 + initiator.length + acceptor.length);
         out.putInt(MAGIC).putShort((short) VERSION).put((byte) (isProbe ? FLAG_PROBE : 0));
         out.put(nonce).putLong(config.boot());
-        putText(out, caller);
-        putText(out, called);
+        putText(out, initiator);
+        putText(out, acceptor);
         send(PeerFrame.HELLO, out.flip());
     }
 
     @Override
-    public void frame(int classByte, int type, ByteBuffer payload) {
+    public void onFrame(int classByte, int type, ByteBuffer payload) {
         try {
             if (classByte != PeerFrame.CONTROL) {
-                broken("a frame before the handshake");
+                onProtocolError("a frame before the handshake");
             } else if (type == PeerFrame.REFUSED) {
-                refusedByPeer(payload.get());
-            } else if (type == PeerFrame.HELLO && waiting == ExpectedFrame.HELLO) {
+                onRefusedByPeer(payload.get());
+            } else if (type == PeerFrame.HELLO && expectedFrame == ExpectedFrame.HELLO) {
                 onHello(payload);
-            } else if (type == PeerFrame.CHALLENGE && waiting == ExpectedFrame.CHALLENGE) {
+            } else if (type == PeerFrame.CHALLENGE && expectedFrame == ExpectedFrame.CHALLENGE) {
                 onChallenge(payload);
-            } else if (type == PeerFrame.PROOF && waiting == ExpectedFrame.PROOF) {
+            } else if (type == PeerFrame.PROOF && expectedFrame == ExpectedFrame.PROOF) {
                 onProof(payload);
-            } else if (type == PeerFrame.WELCOME && waiting == ExpectedFrame.WELCOME) {
-                waiting = ExpectedFrame.NOTHING;
-                outcome.proved(peer, peerBoot, isProbe, pointFrom(payload));
+            } else if (type == PeerFrame.WELCOME && expectedFrame == ExpectedFrame.WELCOME) {
+                expectedFrame = ExpectedFrame.NOTHING;
+                callback.onAuthenticated(peer, peerBoot, isProbe, readPosition(payload));
             } else {
-                broken("frame " + type + " is not expected while waiting for " + waiting);
+                onProtocolError("frame " + type + " is not expected while waiting for " + expectedFrame);
             }
         } catch (BufferUnderflowException e) {
-            broken("frame " + type + " is too short");
+            onProtocolError("frame " + type + " is too short");
         }
     }
 
     private void onHello(ByteBuffer in) {
         if (in.getInt() != MAGIC) {
-            broken("the remote host does not speak the inter-node protocol");
+            onProtocolError("the remote host does not speak the inter-node protocol");
             return;
         }
         int version = in.getShort();
@@ -142,31 +149,31 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
             return;
         }
         isProbe = (in.get() & FLAG_PROBE) != 0;
-        byte[] callerNonce = nonceFrom(in);
+        byte[] initiatorNonce = readNonce(in);
         peerBoot = in.getLong();
-        String caller = text(in);
-        String called = text(in);
-        peer = caller;
+        String initiator = readText(in);
+        String acceptor = readText(in);
+        peer = initiator;
         String self = config.self().value();
-        if (!isProbe && caller.equals(self)) {
+        if (!isProbe && initiator.equals(self)) {
             refuse(PeerRefusal.SAME_NAME);
-        } else if (!called.isEmpty() && !called.equals(self)) {
+        } else if (!acceptor.isEmpty() && !acceptor.equals(self)) {
             refuse(PeerRefusal.WRONG_NAME);
-        } else if (!isProbe && caller.compareTo(self) > 0) {
-            broken("wrong direction: this node opens the connection to that peer");
+        } else if (!isProbe && initiator.compareTo(self) > 0) {
+            onProtocolError("wrong direction: this node opens the connection to that peer");
         } else {
-            PeerProof exchange = new PeerProof(VERSION, callerNonce, nonce, caller, self);
-            proof = exchange;
-            waiting = ExpectedFrame.PROOF;
-            sendChallenge(exchange, self.getBytes(StandardCharsets.UTF_8));
+            PeerProof proofInput = new PeerProof(VERSION, initiatorNonce, nonce, initiator, self);
+            proof = proofInput;
+            expectedFrame = ExpectedFrame.PROOF;
+            sendChallenge(proofInput, self.getBytes(StandardCharsets.UTF_8));
         }
     }
 
-    private void sendChallenge(PeerProof exchange, byte[] self) {
+    private void sendChallenge(PeerProof proofInput, byte[] self) {
         ByteBuffer out = ByteBuffer.allocate(96 + self.length);
         out.putShort((short) VERSION).put(nonce).putLong(config.boot());
         putText(out, self);
-        out.put(exchange.ofCalled(config.secret()));
+        out.put(proofInput.acceptorProof(config.secret()));
         send(PeerFrame.CHALLENGE, out.flip());
     }
 
@@ -175,79 +182,79 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
             refuse(PeerRefusal.WRONG_VERSION);
             return;
         }
-        byte[] calledNonce = nonceFrom(in);
+        byte[] acceptorNonce = readNonce(in);
         peerBoot = in.getLong();
-        String called = text(in);
-        byte[] shown = new byte[PeerProof.PROOF_BYTES];
-        in.get(shown);
-        boolean isOther = !isProbe && !called.equals(peer);
-        peer = called;
-        PeerProof exchange =
-                new PeerProof(VERSION, nonce, calledNonce, config.self().value(), called);
-        if (isOther) {
+        String acceptor = readText(in);
+        byte[] receivedProof = new byte[PeerProof.PROOF_BYTES];
+        in.get(receivedProof);
+        boolean isWrongPeer = !isProbe && !acceptor.equals(peer);
+        peer = acceptor;
+        PeerProof proofInput =
+                new PeerProof(VERSION, nonce, acceptorNonce, config.self().value(), acceptor);
+        if (isWrongPeer) {
             refuse(PeerRefusal.WRONG_NAME);
-        } else if (!PeerProof.isEqual(exchange.ofCalled(config.secret()), shown)) {
+        } else if (!PeerProof.isEqual(proofInput.acceptorProof(config.secret()), receivedProof)) {
             refuse(PeerRefusal.WRONG_SECRET);
         } else {
-            waiting = ExpectedFrame.WELCOME;
-            ResumePosition point = isProbe ? ResumePosition.NONE : outcome.pointOf(peer, peerBoot);
-            ByteBuffer out = ByteBuffer.allocate(PeerProof.PROOF_BYTES + POINT_BYTES);
-            send(PeerFrame.PROOF, put(out.put(exchange.ofCaller(config.secret())), point));
+            expectedFrame = ExpectedFrame.WELCOME;
+            ResumePosition position = isProbe ? ResumePosition.NONE : callback.prepareResume(peer, peerBoot);
+            ByteBuffer out = ByteBuffer.allocate(PeerProof.PROOF_BYTES + POSITION_BYTES);
+            send(PeerFrame.PROOF, putPosition(out.put(proofInput.initiatorProof(config.secret())), position));
         }
     }
 
     private void onProof(ByteBuffer in) {
-        byte[] shown = new byte[PeerProof.PROOF_BYTES];
-        in.get(shown);
-        ResumePosition point = pointFrom(in);
-        if (proof == null || !PeerProof.isEqual(proof.ofCaller(config.secret()), shown)) {
+        byte[] receivedProof = new byte[PeerProof.PROOF_BYTES];
+        in.get(receivedProof);
+        ResumePosition position = readPosition(in);
+        if (proof == null || !PeerProof.isEqual(proof.initiatorProof(config.secret()), receivedProof)) {
             refuse(PeerRefusal.WRONG_SECRET);
         } else {
-            waiting = ExpectedFrame.NOTHING;
-            outcome.proved(peer, peerBoot, isProbe, point);
+            expectedFrame = ExpectedFrame.NOTHING;
+            callback.onAuthenticated(peer, peerBoot, isProbe, position);
         }
     }
 
     /**
      * Tells the caller that the link is open. The called node sends this before any frame of the link.
      *
-     * @param point with another link number than the caller's, if a new link begins
+     * @param position with another link number than the caller's, if a new link begins
      */
-    void welcome(ResumePosition point) {
-        send(PeerFrame.WELCOME, put(ByteBuffer.allocate(POINT_BYTES), point));
+    void sendWelcome(ResumePosition position) {
+        send(PeerFrame.WELCOME, putPosition(ByteBuffer.allocate(POSITION_BYTES), position));
     }
 
-    private static ByteBuffer put(ByteBuffer out, ResumePosition point) {
-        return out.putLong(point.link()).putLong(point.received()).flip();
+    private static ByteBuffer putPosition(ByteBuffer out, ResumePosition position) {
+        return out.putLong(position.linkId()).putLong(position.receivedBytes()).flip();
     }
 
-    private static ResumePosition pointFrom(ByteBuffer in) {
+    private static ResumePosition readPosition(ByteBuffer in) {
         return new ResumePosition(in.getLong(), in.getLong());
     }
 
     private void refuse(PeerRefusal reason) {
-        waiting = ExpectedFrame.NOTHING;
+        expectedFrame = ExpectedFrame.NOTHING;
         send(PeerFrame.REFUSED, ByteBuffer.wrap(new byte[] {(byte) reason.ordinal()}));
-        outcome.refused(peer, reason);
+        callback.onRefused(peer, reason);
     }
 
-    private void refusedByPeer(int code) {
-        waiting = ExpectedFrame.NOTHING;
+    private void onRefusedByPeer(int code) {
+        expectedFrame = ExpectedFrame.NOTHING;
         PeerRefusal[] reasons = PeerRefusal.values();
-        outcome.refused(peer, code >= 0 && code < reasons.length ? reasons[code] : PeerRefusal.WRONG_VERSION);
+        callback.onRefused(peer, code >= 0 && code < reasons.length ? reasons[code] : PeerRefusal.WRONG_VERSION);
     }
 
     @Override
-    public void broken(String reason) {
-        if (waiting != ExpectedFrame.NOTHING) {
-            waiting = ExpectedFrame.NOTHING;
-            outcome.failed(reason);
+    public void onProtocolError(String reason) {
+        if (expectedFrame != ExpectedFrame.NOTHING) {
+            expectedFrame = ExpectedFrame.NOTHING;
+            callback.onFailed(reason);
         }
     }
 
     @Override
-    public void closed() {
-        broken("the connection was closed");
+    public void onClosed() {
+        onProtocolError("the connection was closed");
     }
 
     private void send(int type, ByteBuffer payload) {
@@ -256,7 +263,7 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
         channel.writeAndFlush(out);
     }
 
-    private static byte[] nonceFrom(ByteBuffer in) {
+    private static byte[] readNonce(ByteBuffer in) {
         byte[] value = new byte[PeerProof.NONCE_BYTES];
         in.get(value);
         return value;
@@ -266,7 +273,7 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
         out.putShort((short) text.length).put(text);
     }
 
-    private static String text(ByteBuffer in) {
+    private static String readText(ByteBuffer in) {
         int length = in.getShort() & 0xffff;
         if (length > in.remaining()) {
             throw new BufferUnderflowException();

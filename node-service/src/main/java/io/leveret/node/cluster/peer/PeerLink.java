@@ -32,7 +32,7 @@ public interface PeerLink {
     boolean isConnected();
 
     /** A number that changes whenever anything arrives from the peer. */
-    long reads();
+    long readCount();
 
     /**
      * Asks the peer's event loop for a sign of life, unless it was asked and has not responded. It needs no credit.
@@ -56,11 +56,11 @@ public interface PeerLink {
 
     /**
      * False while the link is interrupted, and while the frames given to its outboxes fill the window of this class. Then {@link
-     * PeerListener#writable} is called. Frames that are sent meanwhile take memory, so a sender that can wait must wait.
+     * PeerListener#onWritable} is called. Frames that are sent meanwhile take memory, so a sender that can wait must wait.
      */
     boolean isWritable(TrafficClass trafficClass);
 
-    /** Gives credit back to the peer for frames that a service with {@link PeerService#releasesItself} has handled. */
+    /** Gives credit back to the peer for frames that a service with {@link PeerService#releasesCreditManually} has handled. */
     void release(TrafficClass trafficClass, int bytes);
 
     /** Ends the link. The peer hears of it. */

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerLinks {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
-    private static final int LOGGED_MAX = 1_000;
-    private static final String REPLACED = "replaced by a new connection";
+    private static final int MAX_LOGGED_REFUSALS = 1_000;
+    private static final String REPLACED_REASON = "replaced by a new connection";
 
     private final PeerConfig config;
     private final EventLoops loops;
@@ -34,16 +34,16 @@ final class PeerLinks {
 
     private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
     private final BodyInterner interner = new BodyInterner();
-    private final AtomicLong linkNumbers = new AtomicLong();
+    private final AtomicLong linkCounter = new AtomicLong();
     private volatile boolean isClosed;
 
-    /** @param waitingBytesMax how much may wait for the credit of one peer before its link is closed */
-    PeerLinks(PeerConfig config, EventLoops loops, Randomness randomness, PeerServices services, long waitingBytesMax) {
+    /** @param maxWaitingBytes how much may wait for the credit of one peer before its link is closed */
+    PeerLinks(PeerConfig config, EventLoops loops, Randomness randomness, PeerServices services, long maxWaitingBytes) {
         this.config = config;
         this.loops = loops;
         this.randomness = randomness;
         this.services = services;
-        this.limits = new NettyPeerLink.Limits(config.silenceMillisMax(), waitingBytesMax);
+        this.limits = new NettyPeerLink.Limits(config.peerTimeoutMillis(), maxWaitingBytes);
     }
 
     PeerConfig config() {
@@ -59,11 +59,11 @@ final class PeerLinks {
     }
 
     SerialExecutor executorOf(Channel channel) {
-        return loops.of(channel);
+        return loops.executorFor(channel);
     }
 
     /** Random bytes for one handshake. */
-    byte[] nonce() {
+    byte[] newNonce() {
         byte[] nonce = new byte[PeerProof.NONCE_BYTES];
         randomness.fill(nonce);
         return nonce;
@@ -77,7 +77,7 @@ final class PeerLinks {
     /** Closes all links, and each that is made from now on. */
     void close() {
         isClosed = true;
-        links.values().forEach(each -> each.close("this node is stopping"));
+        links.values().forEach(link -> link.close("this node is stopping"));
     }
 
     /** The loops for the next connection to a peer. A link stays on its loop. @param peer empty for a probe */
@@ -87,79 +87,86 @@ final class PeerLinks {
     }
 
     /** This node has called a peer: where their link goes on. Called on the connection's loop. */
-    ResumePosition pointOf(NodeName peer, long boot, Channel channel) {
+    ResumePosition prepareResume(NodeName peer, long boot, Channel channel) {
         NettyPeerLink link = links.get(peer);
         return link != null && link.peerBoot() == boot && link.executor() == executorOf(channel)
-                ? link.interrupt(REPLACED)
+                ? link.interrupt(REPLACED_REASON)
                 : ResumePosition.NONE;
     }
 
     /** The peer that this node has called goes on with their link, or begins a new one. On the connection's loop. */
-    void welcomed(AuthenticatedConnection connection, ResumePosition its) {
+    void onOutboundAuthenticated(AuthenticatedConnection connection, ResumePosition peerPosition) {
         NettyPeerLink link = links.get(connection.peer());
-        if (link == null || !link.isOf(connection.boot(), its) || link.executor() != executorOf(connection.channel())) {
-            begin(connection, its.link(), () -> {});
-        } else if (!link.goOn(connection, its)) {
+        if (link == null
+                || !link.matches(connection.boot(), peerPosition)
+                || link.executor() != executorOf(connection.channel())) {
+            startLink(connection, peerPosition.linkId(), () -> {});
+        } else if (!link.resume(connection, peerPosition)) {
             connection.channel().close();
         }
     }
 
     /** A peer has called this node. Its point names the link that it wants to go on with. On the connection's loop. */
-    void accepted(AuthenticatedConnection connection, ResumePosition its, PeerHandshake handshake) {
+    void onInboundAuthenticated(
+            AuthenticatedConnection connection, ResumePosition peerPosition, PeerHandshake handshake) {
         NettyPeerLink link = links.get(connection.peer());
-        if (link != null && link.isOf(connection.boot(), its)) {
-            loops.move(connection.channel(), link.executor(), () -> goOn(link, connection, its, handshake));
+        if (link != null && link.matches(connection.boot(), peerPosition)) {
+            loops.move(
+                    connection.channel(), link.executor(), () -> resumeLink(link, connection, peerPosition, handshake));
         } else {
-            begin(connection, handshake);
+            startLink(connection, handshake);
         }
     }
 
-    private void goOn(
-            NettyPeerLink link, AuthenticatedConnection connection, ResumePosition its, PeerHandshake handshake) {
-        ResumePosition point = link.interrupt(REPLACED);
-        if (point.equals(ResumePosition.NONE)) {
-            begin(connection, handshake);
+    private void resumeLink(
+            NettyPeerLink link,
+            AuthenticatedConnection connection,
+            ResumePosition peerPosition,
+            PeerHandshake handshake) {
+        ResumePosition localPosition = link.interrupt(REPLACED_REASON);
+        if (localPosition.equals(ResumePosition.NONE)) {
+            startLink(connection, handshake);
             return;
         }
-        handshake.welcome(point);
-        if (!link.goOn(connection, its)) {
+        handshake.sendWelcome(localPosition);
+        if (!link.resume(connection, peerPosition)) {
             connection.channel().close();
         }
     }
 
-    private void begin(AuthenticatedConnection connection, PeerHandshake handshake) {
-        long number = linkNumbers.incrementAndGet();
-        begin(connection, number, () -> handshake.welcome(new ResumePosition(number, 0)));
+    private void startLink(AuthenticatedConnection connection, PeerHandshake handshake) {
+        long number = linkCounter.incrementAndGet();
+        startLink(connection, number, () -> handshake.sendWelcome(new ResumePosition(number, 0)));
     }
 
     /**
      * A new link begins and replaces an older one. Listeners hear of the end of the older link first.
      *
      * @param id the number that the called node gave to the link
-     * @param whenStarting runs when the older link, if any, has ended, just before this one starts
+     * @param beforeStart runs when the older link, if any, has ended, just before this one starts
      */
-    private void begin(AuthenticatedConnection connection, long id, Runnable whenStarting) {
+    private void startLink(AuthenticatedConnection connection, long id, Runnable beforeStart) {
         NodeName peer = connection.peer();
         NettyPeerLink link = new NettyPeerLink(
                 connection,
                 executorOf(connection.channel()),
-                new NettyPeerLink.Identity(linkNumbers.incrementAndGet(), id),
+                new NettyPeerLink.Identity(linkCounter.incrementAndGet(), id),
                 services,
                 limits,
                 interner,
-                ended -> links.remove(ended.peer(), ended));
+                closedLink -> links.remove(closedLink.peer(), closedLink));
         loggedRefusals.remove(peer.value());
         loggedTlsFailures.remove(peer.value());
-        NettyPeerLink older = links.put(peer, link);
+        NettyPeerLink previousLink = links.put(peer, link);
         Runnable start = () -> {
-            whenStarting.run();
+            beforeStart.run();
             link.start();
         };
-        if (older == null) {
+        if (previousLink == null) {
             start.run();
         } else {
-            older.whenEnded(() -> link.executor().run(start));
-            older.close("the peer opened a new link");
+            previousLink.whenClosed(() -> link.executor().run(start));
+            previousLink.close("the peer opened a new link");
         }
         if (isClosed) {
             link.close("this node is stopping");
@@ -167,20 +174,20 @@ final class PeerLinks {
     }
 
     /** Logs the failure, but only the first one until a link to the peer is up again. */
-    void tlsFailed(String peer, Throwable cause) {
+    void onTlsFailure(String peer, Throwable cause) {
         if (loggedTlsFailures.add(peer)) {
             LOG.warn("cannot connect to node {}: TLS handshake failed: {}", peer, Causes.describe(cause));
         }
     }
 
     /** One side does not accept the other. */
-    void refused(String peer, PeerRefusal reason) {
-        if (loggedRefusals.size() > LOGGED_MAX) {
+    void onRefused(String peer, PeerRefusal reason) {
+        if (loggedRefusals.size() > MAX_LOGGED_REFUSALS) {
             loggedRefusals.clear();
         }
         if (loggedRefusals.put(peer, reason) != reason) {
             LOG.warn("cannot connect to node {}: {}", peer, reason.text());
         }
-        services.listeners().forEach(each -> each.refused(peer, reason));
+        services.listeners().forEach(listener -> listener.onConnectionRefused(peer, reason));
     }
 }

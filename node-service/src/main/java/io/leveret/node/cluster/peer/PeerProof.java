@@ -11,32 +11,32 @@ import javax.crypto.spec.SecretKeySpec;
  * The proof that a node has the cluster secret: HMAC-SHA256 over the node's role, the format version, both nonces and
  * both node names. The secret itself is never sent. A proof is not valid for another connection or for the other role.
  */
-record PeerProof(int version, byte[] callerNonce, byte[] calledNonce, String caller, String called) {
+record PeerProof(int version, byte[] initiatorNonce, byte[] acceptorNonce, String initiator, String acceptor) {
     static final int NONCE_BYTES = 32;
     static final int PROOF_BYTES = 32;
 
-    byte[] ofCaller(byte[] secret) {
-        return of(secret, "leveret link caller");
+    byte[] initiatorProof(byte[] secret) {
+        return compute(secret, "leveret link caller");
     }
 
-    byte[] ofCalled(byte[] secret) {
-        return of(secret, "leveret link called");
+    byte[] acceptorProof(byte[] secret) {
+        return compute(secret, "leveret link called");
     }
 
-    static boolean isEqual(byte[] expected, byte[] shown) {
-        return MessageDigest.isEqual(expected, shown);
+    static boolean isEqual(byte[] expected, byte[] actual) {
+        return MessageDigest.isEqual(expected, actual);
     }
 
-    private byte[] of(byte[] secret, String role) {
+    private byte[] compute(byte[] secret, String role) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(secret, "HmacSHA256"));
-            field(mac, role.getBytes(StandardCharsets.UTF_8));
-            field(mac, ByteBuffer.allocate(4).putInt(version).array());
-            field(mac, callerNonce);
-            field(mac, calledNonce);
-            field(mac, caller.getBytes(StandardCharsets.UTF_8));
-            field(mac, called.getBytes(StandardCharsets.UTF_8));
+            addField(mac, role.getBytes(StandardCharsets.UTF_8));
+            addField(mac, ByteBuffer.allocate(4).putInt(version).array());
+            addField(mac, initiatorNonce);
+            addField(mac, acceptorNonce);
+            addField(mac, initiator.getBytes(StandardCharsets.UTF_8));
+            addField(mac, acceptor.getBytes(StandardCharsets.UTF_8));
             return mac.doFinal();
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java platform has HmacSHA256", e);
@@ -44,7 +44,7 @@ record PeerProof(int version, byte[] callerNonce, byte[] calledNonce, String cal
     }
 
     /** Adds a field after its length, so that two different lists of fields never give the same bytes. */
-    private static void field(Mac mac, byte[] value) {
+    private static void addField(Mac mac, byte[] value) {
         mac.update(ByteBuffer.allocate(4).putInt(value.length).flip());
         mac.update(value);
     }

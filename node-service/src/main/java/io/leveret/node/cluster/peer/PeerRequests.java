@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * within one time-out.
  */
 public final class PeerRequests implements PeerService, PeerListener {
-    private static final byte QUESTION = 0;
-    private static final byte ANSWER = 1;
+    private static final byte REQUEST = 0;
+    private static final byte RESPONSE = 1;
     private static final byte REFUSAL = 2;
     private static final int HEADER_BYTES = 9;
 
@@ -29,10 +29,10 @@ public final class PeerRequests implements PeerService, PeerListener {
     @FunctionalInterface
     public interface Handler {
         /** If the stage fails, the asker gets its message as a refusal. */
-        CompletionStage<ByteBuffer> handle(NodeName asker, ByteBuffer question);
+        CompletionStage<ByteBuffer> handle(NodeName peer, ByteBuffer request);
     }
 
-    private record PendingRequest(PeerLink link, CompletableFuture<PeerResponse> answer, Cancellable timeout) {}
+    private record PendingRequest(PeerLink link, CompletableFuture<PeerResponse> response, Cancellable timeout) {}
 
     private final PeerTransport transport;
     private final PeerServiceId service;
@@ -40,7 +40,7 @@ public final class PeerRequests implements PeerService, PeerListener {
     private final SerialExecutor executor;
     private final Handler handler;
     private final Map<Long, PendingRequest> pending = new HashMap<>();
-    private long lastNumber;
+    private long lastRequestId;
 
     /** Makes the object and registers it with the transport. */
     public static PeerRequests register(
@@ -57,7 +57,7 @@ public final class PeerRequests implements PeerService, PeerListener {
             Handler handler) {
         PeerRequests requests = new PeerRequests(transport, service, sendClass, executor, handler);
         transport.register(service, requests);
-        transport.listen(requests);
+        transport.addListener(requests);
         return requests;
     }
 
@@ -75,81 +75,82 @@ public final class PeerRequests implements PeerService, PeerListener {
     }
 
     /** Any thread. The stage never fails; it completes on this object's executor. */
-    public CompletionStage<PeerResponse> ask(NodeName peer, ByteBuffer question, long timeoutNanos) {
-        CompletableFuture<PeerResponse> answer = new CompletableFuture<>();
+    public CompletionStage<PeerResponse> request(NodeName peer, ByteBuffer request, long timeoutNanos) {
+        CompletableFuture<PeerResponse> response = new CompletableFuture<>();
         executor.run(() -> {
             PeerLink link = transport.link(peer);
             if (link == null || !link.isOpen()) {
-                answer.complete(new PeerResponse.NotSent());
+                response.complete(new PeerResponse.NotSent());
                 return;
             }
-            long number = ++lastNumber;
+            long requestId = ++lastRequestId;
             Cancellable timeout = executor.schedule(
-                    () -> end(number, Causes.timedOut("request to " + peer, Duration.ofNanos(timeoutNanos))),
+                    () -> completeAsUnknown(
+                            requestId, Causes.timedOut("request to " + peer, Duration.ofNanos(timeoutNanos))),
                     timeoutNanos);
-            pending.put(number, new PendingRequest(link, answer, timeout));
-            send(link, QUESTION, number, question);
+            pending.put(requestId, new PendingRequest(link, response, timeout));
+            send(link, REQUEST, requestId, request);
         });
-        return answer;
+        return response;
     }
 
     @Override
-    public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {
+    public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {
         byte kind = payload.get();
-        long number = payload.getLong();
-        if (kind == QUESTION) {
+        long requestId = payload.getLong();
+        if (kind == REQUEST) {
             // Earlier frames may be waiting to be passed to other executors at the end of this batch: they go first.
-            link.executor().atEndOfBatch(() -> answer(link, number, payload));
-        } else if (kind == ANSWER) {
-            executor.run(() -> complete(number, new PeerResponse.Success(payload)));
+            link.executor().atEndOfBatch(() -> handleRequest(link, requestId, payload));
+        } else if (kind == RESPONSE) {
+            executor.run(() -> complete(requestId, new PeerResponse.Success(payload)));
         } else {
             String reason = StandardCharsets.UTF_8.decode(payload).toString();
-            executor.run(() -> complete(number, new PeerResponse.Refused(reason)));
+            executor.run(() -> complete(requestId, new PeerResponse.Refused(reason)));
         }
     }
 
-    private void answer(PeerLink link, long number, ByteBuffer question) {
-        CompletionStage<ByteBuffer> asked;
+    private void handleRequest(PeerLink link, long requestId, ByteBuffer request) {
+        CompletionStage<ByteBuffer> result;
         try {
-            asked = handler.handle(link.peer(), question);
+            result = handler.handle(link.peer(), request);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             link.close("protocol error: malformed request: " + Causes.describe(e));
             return;
         }
-        asked.whenComplete((answer, failure) -> executor.run(() -> {
+        result.whenComplete((response, failure) -> executor.run(() -> {
             if (failure == null) {
-                send(link, ANSWER, number, answer);
+                send(link, RESPONSE, requestId, response);
             } else {
                 String reason = String.valueOf(failure.getMessage());
-                send(link, REFUSAL, number, StandardCharsets.UTF_8.encode(reason));
+                send(link, REFUSAL, requestId, StandardCharsets.UTF_8.encode(reason));
             }
         }));
     }
 
     @Override
-    public void linkDown(PeerLink link) {
+    public void onLinkDown(PeerLink link) {
         executor.run(() -> pending.entrySet().stream()
                 .filter(entry -> entry.getValue().link().equals(link))
                 .map(Map.Entry::getKey)
                 .toList()
-                .forEach(number -> end(number, "the link to " + link.peer() + " was closed")));
+                .forEach(requestId -> completeAsUnknown(requestId, "the link to " + link.peer() + " was closed")));
     }
 
-    private void end(long number, String reason) {
-        complete(number, new PeerResponse.Unknown(reason));
+    private void completeAsUnknown(long requestId, String reason) {
+        complete(requestId, new PeerResponse.Unknown(reason));
     }
 
-    private void complete(long number, PeerResponse answer) {
-        @Nullable PendingRequest asked = pending.remove(number);
-        if (asked != null) {
-            asked.timeout().cancel();
-            asked.answer().complete(answer);
+    private void complete(long requestId, PeerResponse response) {
+        @Nullable PendingRequest pendingRequest = pending.remove(requestId);
+        if (pendingRequest != null) {
+            pendingRequest.timeout().cancel();
+            pendingRequest.response().complete(response);
         }
     }
 
-    private void send(PeerLink link, byte kind, long number, ByteBuffer payload) {
+    private void send(PeerLink link, byte kind, long requestId, ByteBuffer payload) {
         ByteBuffer header =
-                ByteBuffer.allocate(HEADER_BYTES).put(kind).putLong(number).flip();
+                ByteBuffer.allocate(HEADER_BYTES).put(kind).putLong(requestId).flip();
         link.outbox(executor).send(sendClass, service, header, payload);
     }
 }

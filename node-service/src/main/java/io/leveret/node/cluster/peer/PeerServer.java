@@ -19,15 +19,15 @@ final class PeerServer {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
     private final PeerLinks links;
-    private @Nullable Channel listening;
+    private @Nullable Channel serverChannel;
 
     PeerServer(PeerLinks links) {
         this.links = links;
     }
 
     int start() {
-        InetSocketAddress address = links.config().listen();
-        var bound = new ServerBootstrap()
+        InetSocketAddress address = links.config().listenAddress();
+        var bindFuture = new ServerBootstrap()
                 .group(links.loops().group())
                 .channel(EventLoops.serverChannelType())
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -37,23 +37,23 @@ final class PeerServer {
                     protected void initChannel(Channel channel) {
                         PeerTls tls = links.config().tls();
                         if (tls != null) {
-                            tls.called(channel);
+                            tls.addServerHandler(channel);
                         }
                         new InboundConnection(channel);
                     }
                 })
                 .bind(address)
                 .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new ListenException("inter-node", address, bound.cause());
+        if (!bindFuture.isSuccess()) {
+            throw new ListenException("inter-node", address, bindFuture.cause());
         }
-        listening = bound.channel();
-        return ((InetSocketAddress) listening.localAddress()).getPort();
+        serverChannel = bindFuture.channel();
+        return ((InetSocketAddress) serverChannel.localAddress()).getPort();
     }
 
     void close() {
-        if (listening != null) {
-            listening.close();
+        if (serverChannel != null) {
+            serverChannel.close();
         }
     }
 
@@ -62,41 +62,43 @@ final class PeerServer {
         private final Channel channel;
         private final PeerHandshake handshake;
         private final PeerFrameDecoder decoder;
-        private final Cancellable deadline;
+        private final Cancellable handshakeTimeout;
 
         InboundConnection(Channel channel) {
             this.channel = channel;
-            handshake = PeerHandshake.called(links.config(), channel, links.nonce(), this);
+            handshake = PeerHandshake.forAcceptor(links.config(), channel, links.newNonce(), this);
             decoder = new PeerFrameDecoder(handshake);
             channel.pipeline().addLast(decoder, PeerExceptionHandler.INSTANCE);
-            deadline = links.executorOf(channel)
+            handshakeTimeout = links.executorOf(channel)
                     .schedule(
-                            () -> handshake.broken("handshake timed out"),
-                            TimeUnit.SECONDS.toNanos(PeerHandshake.SECONDS_MAX));
+                            () -> handshake.onProtocolError("handshake timed out"),
+                            TimeUnit.SECONDS.toNanos(PeerHandshake.TIMEOUT_SECONDS));
         }
 
         @Override
-        public void proved(String peer, long peerBoot, boolean isProbe, ResumePosition point) {
-            deadline.cancel();
+        public void onAuthenticated(String peer, long peerBoot, boolean isProbe, ResumePosition position) {
+            handshakeTimeout.cancel();
             if (isProbe) {
-                handshake.welcome(ResumePosition.NONE);
+                handshake.sendWelcome(ResumePosition.NONE);
             } else {
-                links.accepted(
-                        new AuthenticatedConnection(channel, decoder, new NodeName(peer), peerBoot), point, handshake);
+                links.onInboundAuthenticated(
+                        new AuthenticatedConnection(channel, decoder, new NodeName(peer), peerBoot),
+                        position,
+                        handshake);
             }
         }
 
         @Override
-        public void refused(String peer, PeerRefusal reason) {
-            deadline.cancel();
-            links.refused(peer, reason);
+        public void onRefused(String peer, PeerRefusal reason) {
+            handshakeTimeout.cancel();
+            links.onRefused(peer, reason);
             decoder.stop();
             channel.close();
         }
 
         @Override
-        public void failed(String reason) {
-            deadline.cancel();
+        public void onFailed(String reason) {
+            handshakeTimeout.cancel();
             LOG.debug("no handshake with {}: {}", channel.remoteAddress(), reason);
             decoder.stop();
             channel.close();

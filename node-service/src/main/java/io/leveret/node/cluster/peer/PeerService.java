@@ -13,7 +13,7 @@ public interface PeerService {
      * @throws java.nio.BufferUnderflowException when the payload has the wrong format; the link is closed
      * @throws IllegalArgumentException likewise
      */
-    void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload);
+    void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload);
 
     /**
      * Handles a frame of {@link PeerOutbox#sendShared}.
@@ -26,7 +26,7 @@ public interface PeerService {
     }
 
     /** True when the service calls {@link PeerLink#release} itself, with the payload's size, for each frame. */
-    default boolean releasesItself() {
+    default boolean releasesCreditManually() {
         return false;
     }
 }

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /** The services and listeners that use the links of this node. All are added before the first link is made. */
 final class PeerServices {
     /** A frame has one byte for the number of its service. */
-    private static final int NUMBERS = 256;
+    private static final int MAX_SERVICES = 256;
 
-    private final @Nullable PeerService[] services = new PeerService[NUMBERS];
+    private final @Nullable PeerService[] services = new PeerService[MAX_SERVICES];
     private final List<PeerListener> listeners = new CopyOnWriteArrayList<>();
 
     /** @throws IllegalStateException when the service is registered already */
@@ -20,7 +20,7 @@ final class PeerServices {
         services[id.number()] = service;
     }
 
-    void listen(PeerListener listener) {
+    void addListener(PeerListener listener) {
         listeners.add(listener);
     }
 

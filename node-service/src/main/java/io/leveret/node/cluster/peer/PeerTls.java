@@ -15,32 +15,33 @@ import javax.net.ssl.SSLParameters;
  * TLS for the links. Both nodes show a certificate of the cluster's authority; the certificate of the called node must
  * name the host to which the connection was made. The handshake with the cluster secret follows inside TLS.
  *
- * @param contexts gives the current context for each new link; any thread
- * @param handshakes computes the handshakes
+ * @param contextSupplier gives the current context for each new link; any thread
+ * @param handshakeExecutor computes the handshakes
  */
-public record PeerTls(Supplier<SSLContext> contexts, Executor handshakes) {
+public record PeerTls(Supplier<SSLContext> contextSupplier, Executor handshakeExecutor) {
     /** Adds TLS to an accepted connection, as its first handler. */
-    void called(Channel channel) {
-        SSLEngine engine = contexts.get().createSSLEngine();
+    void addServerHandler(Channel channel) {
+        SSLEngine engine = contextSupplier.get().createSSLEngine();
         engine.setUseClientMode(false);
         engine.setNeedClientAuth(true);
-        add(channel, engine);
+        addHandler(channel, engine);
     }
 
     /** Adds TLS to a connection that this node made, as its first handler. */
-    SslHandler calling(Channel channel, InetSocketAddress to) {
-        SSLEngine engine = contexts.get().createSSLEngine(to.getHostString(), to.getPort());
+    SslHandler addClientHandler(Channel channel, InetSocketAddress remoteAddress) {
+        SSLEngine engine =
+                contextSupplier.get().createSSLEngine(remoteAddress.getHostString(), remoteAddress.getPort());
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);
-        return add(channel, engine);
+        return addHandler(channel, engine);
     }
 
-    private SslHandler add(Channel channel, SSLEngine engine) {
+    private SslHandler addHandler(Channel channel, SSLEngine engine) {
         TlsProtocols.restrict(engine);
-        SslHandler handler = new SslHandler(engine, handshakes);
-        handler.setHandshakeTimeout(PeerHandshake.SECONDS_MAX, TimeUnit.SECONDS);
+        SslHandler handler = new SslHandler(engine, handshakeExecutor);
+        handler.setHandshakeTimeout(PeerHandshake.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         channel.pipeline().addLast(handler);
         return handler;
     }

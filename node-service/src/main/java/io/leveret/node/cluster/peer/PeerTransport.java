@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  */
 public interface PeerTransport {
     /** A body of 128 MiB, the largest a client may publish, and room for its record. */
-    int PAYLOAD_BYTES_MAX = 132 << 20;
+    int MAX_PAYLOAD_BYTES = 132 << 20;
 
-    /** Before {@link #members} is first called. */
+    /** Before {@link #setMembers} is first called. */
     void register(PeerServiceId id, PeerService service);
 
-    /** Before {@link #members} is first called. */
-    void listen(PeerListener listener);
+    /** Before {@link #setMembers} is first called. */
+    void addListener(PeerListener listener);
 
     /** The open link to a peer, or null. Any thread. */
     @Nullable
@@ -28,5 +28,5 @@ public interface PeerTransport {
      * Sets the other members and their link addresses. An open link to a node that is missing here stays open, but is
      * not made again when it ends. Any thread.
      */
-    void members(Map<NodeName, InetSocketAddress> members);
+    void setMembers(Map<NodeName, InetSocketAddress> members);
 }

@@ -12,45 +12,45 @@ import java.util.function.Consumer;
  * <p>Owned by the link's executor. Bound: the windows of all classes, and what the peer receives between two reports.
  */
 final class RetransmitBuffer {
-    private record SentChunk(long place, ByteBuf frames) {
-        long end() {
-            return place + frames.readableBytes();
+    private record SentChunk(long offset, ByteBuf frames) {
+        long endOffset() {
+            return offset + frames.readableBytes();
         }
     }
 
-    private final ArrayDeque<SentChunk> kept = new ArrayDeque<>();
-    private long reached;
-    private long end;
+    private final ArrayDeque<SentChunk> unacked = new ArrayDeque<>();
+    private long ackedOffset;
+    private long endOffset;
     private volatile long unacknowledgedBytes;
 
     /** Keeps the frames. @return the same bytes, for the socket */
-    ByteBuf keep(ByteBuf frames) {
-        SentChunk sent = new SentChunk(end, frames);
-        kept.add(sent);
-        end = sent.end();
-        unacknowledgedBytes = end - reached;
+    ByteBuf retain(ByteBuf frames) {
+        SentChunk chunk = new SentChunk(endOffset, frames);
+        unacked.add(chunk);
+        endOffset = chunk.endOffset();
+        unacknowledgedBytes = endOffset - ackedOffset;
         return frames.retainedDuplicate();
     }
 
     /** The peer has received everything before this place. @return false if that is impossible */
-    boolean received(long place) {
-        if (place < reached || place > end) {
+    boolean acknowledge(long offset) {
+        if (offset < ackedOffset || offset > endOffset) {
             return false;
         }
-        reached = place;
-        unacknowledgedBytes = end - reached;
-        while (!kept.isEmpty() && kept.element().end() <= place) {
-            kept.remove().frames().release();
+        ackedOffset = offset;
+        unacknowledgedBytes = endOffset - ackedOffset;
+        while (!unacked.isEmpty() && unacked.element().endOffset() <= offset) {
+            unacked.remove().frames().release();
         }
         return true;
     }
 
     /** Passes on everything that the peer has not received, in order. */
-    void again(Consumer<ByteBuf> socket) {
-        for (SentChunk each : kept) {
-            int received = (int) Math.max(0, reached - each.place());
-            ByteBuf frames = each.frames();
-            socket.accept(frames.retainedSlice(frames.readerIndex() + received, frames.readableBytes() - received));
+    void resend(Consumer<ByteBuf> writer) {
+        for (SentChunk chunk : unacked) {
+            int ackedBytes = (int) Math.max(0, ackedOffset - chunk.offset());
+            ByteBuf frames = chunk.frames();
+            writer.accept(frames.retainedSlice(frames.readerIndex() + ackedBytes, frames.readableBytes() - ackedBytes));
         }
     }
 
@@ -61,7 +61,7 @@ final class RetransmitBuffer {
 
     /** The link has ended. */
     void clear() {
-        kept.forEach(each -> each.frames().release());
-        kept.clear();
+        unacked.forEach(chunk -> chunk.frames().release());
+        unacked.clear();
     }
 }

@@ -10,44 +10,44 @@ import org.jspecify.annotations.Nullable;
  */
 final class RttTracker {
 
-    private static final int KEPT = 8;
+    private static final int SAMPLE_WINDOW = 8;
 
     private final NodeClock clock;
-    private final long[] last = new long[KEPT];
-    private long count;
+    private final long[] samples = new long[SAMPLE_WINDOW];
+    private long sampleCount;
     private long sentAt;
-    private boolean isUnanswered;
-    private volatile @Nullable Long least;
+    private boolean isProbePending;
+    private volatile @Nullable Long minRttNanos;
 
     RttTracker(NodeClock clock) {
         this.clock = clock;
     }
 
-    boolean isUnanswered() {
-        return isUnanswered;
+    boolean isProbePending() {
+        return isProbePending;
     }
 
     /** Null until the peer has answered a probe, which releases before 1.1.0 never do. */
     @Nullable
-    Long nanos() {
-        return least;
+    Long rttNanos() {
+        return minRttNanos;
     }
 
-    void sent() {
-        isUnanswered = true;
+    void onProbeSent() {
+        isProbePending = true;
         sentAt = clock.nanoTime();
     }
 
-    void answered() {
-        if (isUnanswered) {
-            isUnanswered = false;
-            last[(int) (count++ % KEPT)] = clock.nanoTime() - sentAt;
-            least = Arrays.stream(last).limit(count).min().orElseThrow();
+    void onProbeResponse() {
+        if (isProbePending) {
+            isProbePending = false;
+            samples[(int) (sampleCount++ % SAMPLE_WINDOW)] = clock.nanoTime() - sentAt;
+            minRttNanos = Arrays.stream(samples).limit(sampleCount).min().orElseThrow();
         }
     }
 
     /** The probe went with its connection. */
-    void lost() {
-        isUnanswered = false;
+    void onProbeLost() {
+        isProbePending = false;
     }
 }

@@ -12,27 +12,27 @@ import org.jspecify.annotations.Nullable;
  * {@link PeerFrame#BODY} frame selects the body of the frames that follow, and carries it unless the receiver has it. The
  * sender decides what is evicted, oldest first.
  *
- * <p>Owned by the link's executor. Bound: in each direction {@code bytesMax} and one body.
+ * <p>Owned by the link's executor. Bound: in each direction {@code maxBytes} and one body.
  */
 final class SharedBodies {
     private static final int HEADER_BYTES = 2 * Long.BYTES;
 
-    private final long bytesMax;
+    private final long maxBytes;
     private final BodyInterner interner;
 
     private final Map<byte[], Long> sentIds = new IdentityHashMap<>();
-    private final ArrayDeque<byte[]> sent = new ArrayDeque<>();
+    private final ArrayDeque<byte[]> sentBodies = new ArrayDeque<>();
     private long sentBytes;
     private long nextId;
     private byte @Nullable [] lastSelected;
-    private boolean isUsed;
+    private boolean wasRecentlyUsed;
 
-    private final TreeMap<Long, byte[]> received = new TreeMap<>();
+    private final TreeMap<Long, byte[]> receivedBodies = new TreeMap<>();
     private byte @Nullable [] selected;
     private int unreleasedBytes;
 
-    SharedBodies(long bytesMax, BodyInterner interner) {
-        this.bytesMax = bytesMax;
+    SharedBodies(long maxBytes, BodyInterner interner) {
+        this.maxBytes = maxBytes;
         this.interner = interner;
     }
 
@@ -44,60 +44,60 @@ final class SharedBodies {
 
     /** Selects the body for the next frames. @return the bytes of it that were sent, which take credit */
     int select(byte[] body, FrameWriter writer) {
-        isUsed = true;
+        wasRecentlyUsed = true;
         if (body == lastSelected) {
             return 0;
         }
         lastSelected = body;
         Long id = sentIds.get(body);
         if (id != null) {
-            writer.write(header(id));
+            writer.write(encodeHeader(id));
             return 0;
         }
         interner.add(body);
         sentIds.put(body, nextId++);
-        sent.add(body);
+        sentBodies.add(body);
         sentBytes += body.length;
         // A large body must survive the small ones that are sent between its frames.
-        while (sentBytes - Math.max(sent.element().length, body.length) > bytesMax) {
-            byte[] oldest = sent.remove();
+        while (sentBytes - Math.max(sentBodies.element().length, body.length) > maxBytes) {
+            byte[] oldest = sentBodies.remove();
             sentIds.remove(oldest);
             sentBytes -= oldest.length;
         }
-        writer.write(header(nextId - 1), ByteBuffer.wrap(body));
+        writer.write(encodeHeader(nextId - 1), ByteBuffer.wrap(body));
         return body.length;
     }
 
     /** Empties both caches if no body was selected since the last call. @return whether bodies are still cached */
     boolean expire(FrameWriter writer) {
-        if (isUsed) {
-            isUsed = false;
+        if (wasRecentlyUsed) {
+            wasRecentlyUsed = false;
             return true;
         }
         clearSent();
-        writer.write(header(nextId));
+        writer.write(encodeHeader(nextId));
         return false;
     }
 
-    private ByteBuffer header(long id) {
+    private ByteBuffer encodeHeader(long id) {
         return ByteBuffer.allocate(HEADER_BYTES)
-                .putLong(nextId - sent.size())
+                .putLong(nextId - sentBodies.size())
                 .putLong(id)
                 .flip();
     }
 
     /** Handles a BODY frame. @return false if the frame is malformed */
-    boolean onBody(ByteBuffer payload) {
+    boolean onBodyFrame(ByteBuffer payload) {
         if (payload.remaining() < HEADER_BYTES) {
             return false;
         }
-        received.headMap(payload.getLong()).clear();
+        receivedBodies.headMap(payload.getLong()).clear();
         long id = payload.getLong();
         if (payload.hasRemaining()) {
-            received.put(id, interner.intern(payload));
+            receivedBodies.put(id, interner.intern(payload));
             unreleasedBytes = payload.remaining();
         }
-        selected = received.get(id);
+        selected = receivedBodies.get(id);
         return true;
     }
 
@@ -119,13 +119,13 @@ final class SharedBodies {
     /** The link has ended. */
     void clear() {
         clearSent();
-        received.clear();
+        receivedBodies.clear();
         selected = null;
     }
 
     private void clearSent() {
         sentIds.clear();
-        sent.clear();
+        sentBodies.clear();
         sentBytes = 0;
         lastSelected = null;
     }

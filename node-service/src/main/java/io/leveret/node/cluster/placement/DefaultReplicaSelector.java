@@ -26,22 +26,22 @@ import java.util.stream.Stream;
  */
 public final class DefaultReplicaSelector implements ReplicaSelector {
     /** Quorum queues have the first of these settings, and classic queues the second. */
-    private static final List<String> LOCATORS =
+    private static final List<String> LOCATOR_KEYS =
             List.of(PolicyKeys.QUEUE_LEADER_LOCATOR, PolicyKeys.QUEUE_MASTER_LOCATOR);
     /** The words for the node with the fewest leaders. */
-    private static final Set<String> FEWEST = Set.of("min-masters", "balanced", "least-leaders");
+    private static final Set<String> FEWEST_LEADERS_LOCATORS = Set.of("min-masters", "balanced", "least-leaders");
 
-    private final Randomness chance;
-    private final String usualLocator;
+    private final Randomness randomness;
+    private final String defaultLocator;
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
 
     /**
-     * @param chance for the locator {@code random}
-     * @param usualLocator for queues whose argument and policy name none
+     * @param randomness for the locator {@code random}
+     * @param defaultLocator for queues whose argument and policy name none
      */
-    public DefaultReplicaSelector(Randomness chance, String usualLocator) {
-        this.chance = chance;
-        this.usualLocator = usualLocator;
+    public DefaultReplicaSelector(Randomness randomness, String defaultLocator) {
+        this.randomness = randomness;
+        this.defaultLocator = defaultLocator;
     }
 
     @Override
@@ -60,17 +60,17 @@ public final class DefaultReplicaSelector implements ReplicaSelector {
     private List<NodeName> choose(
             PlannedLoads loads, QueueDefinition queue, EffectivePolicy policy, NodeName clientNode) {
         MirroringPolicy mirroring = policy.mirroring();
-        List<NodeName> listed = mirroring == null
+        List<NodeName> listedNodes = mirroring == null
                 ? List.of()
-                : mirroring.nodes().stream().filter(loads::canHold).toList();
-        NodeName leader = leader(loads, locator(queue, policy), listed, clientNode);
+                : mirroring.nodes().stream().filter(loads::canHoldQueues).toList();
+        NodeName leader = chooseLeader(loads, resolveLocator(queue, policy), listedNodes, clientNode);
         if (mirroring == null) {
             return List.of(leader);
         }
         Stream<NodeName> mirrors = switch (mirroring.mode()) {
-            case ALL -> loads.holders().stream();
+            case ALL -> loads.eligibleNodes().stream();
             case EXACTLY -> ZoneAwareSelector.choose(loads, List.of(leader), List.of(), mirroring.count() - 1).stream();
-            case NODES -> listed.stream();
+            case NODES -> listedNodes.stream();
         };
         Set<NodeName> nodes = new LinkedHashSet<>();
         nodes.add(leader);
@@ -78,49 +78,50 @@ public final class DefaultReplicaSelector implements ReplicaSelector {
         return List.copyOf(nodes);
     }
 
-    /** @param listed live nodes of a {@code nodes} policy, or empty */
-    private NodeName leader(PlannedLoads loads, String locator, List<NodeName> listed, NodeName clientNode) {
-        List<NodeName> among = serving(loads, listed.isEmpty() ? loads.holders() : listed);
-        if (among.isEmpty()) {
+    /** @param listedNodes live nodes of a {@code nodes} policy, or empty */
+    private NodeName chooseLeader(PlannedLoads loads, String locator, List<NodeName> listedNodes, NodeName clientNode) {
+        List<NodeName> candidates =
+                preferNonDraining(loads, listedNodes.isEmpty() ? loads.eligibleNodes() : listedNodes);
+        if (candidates.isEmpty()) {
             return clientNode;
         }
         if ("random".equals(locator)) {
-            return among.get((int) chance.below(among.size()));
+            return candidates.get((int) randomness.nextLongBelow(candidates.size()));
         }
-        if (locator != null && FEWEST.contains(locator)) {
-            return fewestLeaders(loads, among);
+        if (locator != null && FEWEST_LEADERS_LOCATORS.contains(locator)) {
+            return nodeWithFewestLeaders(loads, candidates);
         }
-        if (!listed.isEmpty()) {
-            return listed.contains(clientNode) ? clientNode : among.get(0);
+        if (!listedNodes.isEmpty()) {
+            return listedNodes.contains(clientNode) ? clientNode : candidates.get(0);
         }
-        return loads.canHold(clientNode) ? clientNode : fewestLeaders(loads, among);
+        return loads.canHoldQueues(clientNode) ? clientNode : nodeWithFewestLeaders(loads, candidates);
     }
 
     /** The nodes that are not in maintenance, or all nodes when all are. */
-    private static List<NodeName> serving(PlannedLoads loads, List<NodeName> nodes) {
-        List<NodeName> serving =
-                nodes.stream().filter(each -> !loads.isDraining(each)).toList();
-        return serving.isEmpty() ? nodes : serving;
+    private static List<NodeName> preferNonDraining(PlannedLoads loads, List<NodeName> nodes) {
+        List<NodeName> nonDraining =
+                nodes.stream().filter(node -> !loads.isDraining(node)).toList();
+        return nonDraining.isEmpty() ? nodes : nonDraining;
     }
 
-    private static NodeName fewestLeaders(PlannedLoads loads, List<NodeName> nodes) {
+    private static NodeName nodeWithFewestLeaders(PlannedLoads loads, List<NodeName> nodes) {
         return nodes.stream()
-                .min(Comparator.comparingInt(loads::leaders).thenComparing(Comparator.naturalOrder()))
+                .min(Comparator.comparingInt(loads::leaderCount).thenComparing(Comparator.naturalOrder()))
                 .orElseThrow();
     }
 
-    private String locator(QueueDefinition queue, EffectivePolicy policy) {
-        for (String key : LOCATORS) {
-            if (queue.arguments().get("x-" + key) instanceof String own) {
-                return own;
+    private String resolveLocator(QueueDefinition queue, EffectivePolicy policy) {
+        for (String key : LOCATOR_KEYS) {
+            if (queue.arguments().get("x-" + key) instanceof String argumentLocator) {
+                return argumentLocator;
             }
         }
-        for (String key : LOCATORS) {
-            String common = policy.text(key);
-            if (common != null) {
-                return common;
+        for (String key : LOCATOR_KEYS) {
+            String policyLocator = policy.stringValue(key);
+            if (policyLocator != null) {
+                return policyLocator;
             }
         }
-        return usualLocator;
+        return defaultLocator;
     }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderBalancer {
     /** A move must gain more than this part of the weight of its queue, because measured weights waver. */
-    private static final int GAIN_DIVISOR = 10;
+    private static final int MIN_GAIN_DIVISOR = 10;
 
     private LeaderBalancer() {}
 
@@ -42,51 +42,54 @@ public final class LeaderBalancer {
             Function<QueuePlacement, @Nullable MirroringPolicy> policies,
             ToLongFunction<QueueName> weights) {
         List<QueuePlacement> heaviestFirst = new ArrayList<>(queues);
-        heaviestFirst.sort(Comparator.comparingLong(each -> -weights.applyAsLong(each.queue())));
-        Map<NodeName, Long> led = new HashMap<>();
-        Map<QueuePlacement, List<NodeName>> open = new HashMap<>();
-        Set<QueuePlacement> left = new LinkedHashSet<>();
+        heaviestFirst.sort(Comparator.comparingLong(placement -> -weights.applyAsLong(placement.queue())));
+        Map<NodeName, Long> leaderWeights = new HashMap<>();
+        Map<QueuePlacement, List<NodeName>> targetsByQueue = new HashMap<>();
+        Set<QueuePlacement> unmoved = new LinkedHashSet<>();
         for (QueuePlacement queue : heaviestFirst) {
             NodeName leader = queue.leader();
             MirroringPolicy policy = policies.apply(queue);
             if (leader != null && queue.isOpened() && policy != null) {
-                led.merge(leader, weights.applyAsLong(queue.queue()), Long::sum);
-                List<NodeName> able = able(loads, queue, leader, policy);
-                if (!able.isEmpty()) {
-                    open.put(queue, able);
-                    left.add(queue);
+                leaderWeights.merge(leader, weights.applyAsLong(queue.queue()), Long::sum);
+                List<NodeName> targets = eligibleTargets(loads, queue, leader, policy);
+                if (!targets.isEmpty()) {
+                    targetsByQueue.put(queue, targets);
+                    unmoved.add(queue);
                 }
             }
         }
         List<Move.Step> moves = new ArrayList<>();
-        boolean isMoving = true;
-        while (isMoving) {
+        boolean hasProgress = true;
+        while (hasProgress) {
             // Each round either moves a queue for good or is the last one.
             List<QueuePlacement> moved = new ArrayList<>();
-            for (QueuePlacement queue : left) {
+            for (QueuePlacement queue : unmoved) {
                 NodeName from = queue.leader();
-                NodeName to = emptiest(led, open.get(queue)).orElse(null);
+                NodeName to =
+                        leastLoaded(leaderWeights, targetsByQueue.get(queue)).orElse(null);
                 long weight = weights.applyAsLong(queue.queue());
-                if (from != null && to != null && count(led, from) - count(led, to) > leastGap(weight)) {
-                    led.merge(from, -weight, Long::sum);
-                    led.merge(to, weight, Long::sum);
-                    moves.add(new PlacementStep.Lead(to).of(queue));
+                if (from != null
+                        && to != null
+                        && leaderWeight(leaderWeights, from) - leaderWeight(leaderWeights, to) > minLoadGap(weight)) {
+                    leaderWeights.merge(from, -weight, Long::sum);
+                    leaderWeights.merge(to, weight, Long::sum);
+                    moves.add(new PlacementStep.Lead(to).toCommandStep(queue));
                     moved.add(queue);
                 }
             }
-            left.removeAll(moved);
-            isMoving = !moved.isEmpty();
+            unmoved.removeAll(moved);
+            hasProgress = !moved.isEmpty();
         }
         return moves;
     }
 
     /** Moving a queue of this weight pays if two nodes differ by more than this. */
-    static long leastGap(long weight) {
-        return weight + weight / GAIN_DIVISOR;
+    static long minLoadGap(long weight) {
+        return weight + weight / MIN_GAIN_DIVISOR;
     }
 
     /** The moves that make a node the leader of all these queues that it may lead. */
-    static List<Move.Step> towards(
+    static List<Move.Step> planMovesTo(
             NodeName node,
             PlannedLoads loads,
             Collection<QueuePlacement> queues,
@@ -97,29 +100,29 @@ public final class LeaderBalancer {
             MirroringPolicy policy = policies.apply(queue);
             if (leader != null
                     && policy != null
-                    && able(loads, queue, leader, policy).contains(node)) {
-                moves.add(new PlacementStep.Lead(node).of(queue));
+                    && eligibleTargets(loads, queue, leader, policy).contains(node)) {
+                moves.add(new PlacementStep.Lead(node).toCommandStep(queue));
             }
         }
         return moves;
     }
 
-    private static List<NodeName> able(
+    private static List<NodeName> eligibleTargets(
             PlannedLoads loads, QueuePlacement queue, NodeName leader, MirroringPolicy policy) {
-        return PlacementPlanner.wish(loads, queue, leader, policy).nodes().stream()
-                .filter(each -> !each.equals(leader) && queue.isInSync(each) && !loads.isDraining(each))
+        return PlacementPlanner.desiredPlacement(loads, queue, leader, policy).nodes().stream()
+                .filter(node -> !node.equals(leader) && queue.isInSync(node) && !loads.isDraining(node))
                 .toList();
     }
 
-    private static Optional<NodeName> emptiest(Map<NodeName, Long> led, @Nullable List<NodeName> nodes) {
+    private static Optional<NodeName> leastLoaded(Map<NodeName, Long> leaderWeights, @Nullable List<NodeName> nodes) {
         return nodes == null
                 ? Optional.empty()
                 : nodes.stream()
-                        .min(Comparator.<NodeName>comparingLong(each -> count(led, each))
+                        .min(Comparator.<NodeName>comparingLong(node -> leaderWeight(leaderWeights, node))
                                 .thenComparing(Comparator.naturalOrder()));
     }
 
-    private static long count(Map<NodeName, Long> led, NodeName node) {
-        return led.getOrDefault(node, 0L);
+    private static long leaderWeight(Map<NodeName, Long> leaderWeights, NodeName node) {
+        return leaderWeights.getOrDefault(node, 0L);
     }
 }

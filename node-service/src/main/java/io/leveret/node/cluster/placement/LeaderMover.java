@@ -20,61 +20,61 @@ import java.util.function.Consumer;
  */
 final class LeaderMover {
     /** Longer than the time that a leader gives its consumers, with a commit and a command after it. */
-    static final long PATIENCE_NANOS = Duration.ofSeconds(4).toNanos();
+    static final long HANDOVER_TIMEOUT_NANOS = Duration.ofSeconds(4).toNanos();
 
     /** A queue pauses while it moves, and the pause grows with the number of queues that move with it. */
-    private static final int TOGETHER_MAX = 100;
+    private static final int MAX_BATCH_SIZE = 100;
 
-    private static final long LOOK_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
 
     private final MetadataStore store;
     private final SerialExecutor executor;
     private final NodeClock clock;
-    private final Consumer<Move.Step> asks;
+    private final Consumer<Move.Step> moveRequester;
 
-    /** @param asks asks the leader of a queue to begin a planned move; the request may be lost */
-    LeaderMover(MetadataStore store, SerialExecutor executor, NodeClock clock, Consumer<Move.Step> asks) {
+    /** @param moveRequester asks the leader of a queue to begin a planned move; the request may be lost */
+    LeaderMover(MetadataStore store, SerialExecutor executor, NodeClock clock, Consumer<Move.Step> moveRequester) {
         this.store = store;
         this.executor = executor;
         this.clock = clock;
-        this.asks = asks;
+        this.moveRequester = moveRequester;
     }
 
     /** Any thread. @return a stage that completes when each step took effect, was refused, or is obsolete */
     CompletionStage<Outcome> move(List<Move.Step> steps) {
-        if (steps.size() <= TOGETHER_MAX) {
-            return moveTogether(steps);
+        if (steps.size() <= MAX_BATCH_SIZE) {
+            return moveBatch(steps);
         }
-        return moveTogether(steps.subList(0, TOGETHER_MAX))
-                .thenCompose(done -> move(steps.subList(TOGETHER_MAX, steps.size())));
+        return moveBatch(steps.subList(0, MAX_BATCH_SIZE))
+                .thenCompose(result -> move(steps.subList(MAX_BATCH_SIZE, steps.size())));
     }
 
-    private CompletionStage<Outcome> moveTogether(List<Move.Step> steps) {
-        CompletableFuture<Outcome> done = new CompletableFuture<>();
-        steps.forEach(asks);
-        long deadline = clock.nanoTime() + PATIENCE_NANOS;
-        executor.execute(() -> look(steps, deadline, done));
-        return done;
+    private CompletionStage<Outcome> moveBatch(List<Move.Step> steps) {
+        CompletableFuture<Outcome> result = new CompletableFuture<>();
+        steps.forEach(moveRequester);
+        long deadline = clock.nanoTime() + HANDOVER_TIMEOUT_NANOS;
+        executor.execute(() -> pollMoves(steps, deadline, result));
+        return result;
     }
 
-    private void look(List<Move.Step> steps, long deadline, CompletableFuture<Outcome> done) {
+    private void pollMoves(List<Move.Step> steps, long deadline, CompletableFuture<Outcome> result) {
         ClusterImage image = store.cluster();
-        List<Move.Step> left = steps.stream()
-                .filter(each -> {
-                    QueuePlacement placement = image.placement(each.incarnation());
-                    return placement != null && placement.epoch() == each.epoch();
+        List<Move.Step> remaining = steps.stream()
+                .filter(step -> {
+                    QueuePlacement placement = image.placement(step.incarnation());
+                    return placement != null && placement.epoch() == step.epoch();
                 })
                 .toList();
-        if (left.isEmpty()) {
-            done.complete(Outcome.UPDATED);
+        if (remaining.isEmpty()) {
+            result.complete(Outcome.UPDATED);
         } else if (clock.nanoTime() - deadline < 0) {
-            executor.schedule(() -> look(left, deadline, done), LOOK_NANOS);
+            executor.schedule(() -> pollMoves(remaining, deadline, result), POLL_INTERVAL_NANOS);
         } else {
-            store.propose(new Move(left)).whenComplete((outcome, failure) -> {
+            store.propose(new Move(remaining)).whenComplete((outcome, failure) -> {
                 if (failure == null) {
-                    done.complete(outcome);
+                    result.complete(outcome);
                 } else {
-                    done.completeExceptionally(failure);
+                    result.completeExceptionally(failure);
                 }
             });
         }

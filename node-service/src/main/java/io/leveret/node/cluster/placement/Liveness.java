@@ -15,10 +15,10 @@ public interface Liveness {
     }
 
     /** Whether the host of this process refuses connections to it. */
-    default boolean hasEnded(NodeName node, long boot) {
+    default boolean hasExited(NodeName node, long boot) {
         return false;
     }
 
     /** Adds a task that runs whenever an answer may have changed. It must not block. */
-    void onChange(Runnable task);
+    void addChangeListener(Runnable task);
 }

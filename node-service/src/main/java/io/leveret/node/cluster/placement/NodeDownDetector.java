@@ -30,7 +30,7 @@ import java.util.Map;
  * grace makes such reports rare. Owned by the controller. Bound: one entry per node.
  */
 final class NodeDownDetector {
-    private static final int DOUBLINGS_MAX = 5;
+    private static final int MAX_DOUBLINGS = 5;
 
     private final Liveness liveness;
     private final MetadataStore store;
@@ -45,7 +45,7 @@ final class NodeDownDetector {
 
         boolean isAbsent;
         long absentSince;
-        int reports;
+        int reportCount;
 
         NodeState(long boot) {
             this.boot = boot;
@@ -61,8 +61,8 @@ final class NodeDownDetector {
     /**
      * The nodes to report as down. Called often, even on nodes that report nothing, because it records who was seen.
      */
-    List<NodeDown> look(ClusterImage image, long now) {
-        List<NodeDown> due = new ArrayList<>();
+    List<NodeDown> findDownNodes(ClusterImage image, long now) {
+        List<NodeDown> downNodes = new ArrayList<>();
         isAnyAbsent = false;
         nodes.keySet().retainAll(image.nodes().keySet());
         boolean seesMajority = seesMajority(image);
@@ -70,16 +70,16 @@ final class NodeDownDetector {
             if (isSelf(node)) {
                 continue;
             }
-            NodeState watched = nodes.get(node.name());
-            if (watched == null || watched.boot != node.boot()) {
-                watched = new NodeState(node.boot());
-                nodes.put(node.name(), watched);
+            NodeState state = nodes.get(node.name());
+            if (state == null || state.boot != node.boot()) {
+                state = new NodeState(node.boot());
+                nodes.put(node.name(), state);
             }
-            if (isDue(watched, node, seesMajority, now)) {
-                due.add(new NodeDown(node.name(), node.boot()));
+            if (checkNode(state, node, seesMajority, now)) {
+                downNodes.add(new NodeDown(node.name(), node.boot()));
             }
         }
-        return due;
+        return downNodes;
     }
 
     private boolean isSelf(ClusterNode node) {
@@ -87,36 +87,36 @@ final class NodeDownDetector {
     }
 
     private boolean seesMajority(ClusterImage image) {
-        long seen = image.nodes().values().stream()
-                .filter(each -> isSelf(each) || liveness.seenBoot(each.name()) != null)
+        long seenCount = image.nodes().values().stream()
+                .filter(node -> isSelf(node) || liveness.seenBoot(node.name()) != null)
                 .count();
-        return seen >= Majority.of(image.nodes().size());
+        return seenCount >= Majority.of(image.nodes().size());
     }
 
-    private boolean isDue(NodeState watched, ClusterNode node, boolean seesMajority, long now) {
+    private boolean checkNode(NodeState state, ClusterNode node, boolean seesMajority, long now) {
         Long seenBoot = liveness.seenBoot(node.name());
         if (seenBoot != null && seenBoot == node.boot()) {
-            watched.isSeen = true;
-            watched.isAbsent = false;
-            watched.reports = 0;
+            state.isSeen = true;
+            state.isAbsent = false;
+            state.reportCount = 0;
             return false;
         }
         if (!node.isLive()) {
-            watched.isSeen = false;
-            watched.isAbsent = false;
+            state.isSeen = false;
+            state.isAbsent = false;
             return false;
         }
         isAnyAbsent = true;
         boolean isReplaced = seenBoot != null && seenBoot > node.boot();
-        watched.isSeen &= seesMajority;
-        if (watched.isSeen || isReplaced || liveness.isSuspended(node.name())) {
+        state.isSeen &= seesMajority;
+        if (state.isSeen || isReplaced || liveness.isSuspended(node.name())) {
             return true;
         }
-        if (!watched.isAbsent || !store.isRaftLeader() || store.isAnsweredBy(node.name())) {
-            watched.isAbsent = true;
-            watched.absentSince = now;
+        if (!state.isAbsent || !store.isRaftLeader() || store.hasRecentResponseFrom(node.name())) {
+            state.isAbsent = true;
+            state.absentSince = now;
         }
-        return now - watched.absentSince >= graceNanos << Math.min(watched.reports, DOUBLINGS_MAX);
+        return now - state.absentSince >= graceNanos << Math.min(state.reportCount, MAX_DOUBLINGS);
     }
 
     /** Whether some node was recorded as live and not seen at the last check. */
@@ -135,17 +135,17 @@ final class NodeDownDetector {
     }
 
     /** Whether the report rests on more than silence, which this node's own pause would also cause. */
-    boolean isProved(NodeDown report) {
-        return liveness.hasEnded(report.node(), report.boot());
+    boolean isExitConfirmed(NodeDown report) {
+        return liveness.hasExited(report.node(), report.boot());
     }
 
     /** The node was recorded as down after a report. */
-    void reported(NodeDown report) {
-        NodeState watched = nodes.get(report.node());
-        if (watched != null && watched.boot == report.boot()) {
-            watched.isSeen = false;
-            watched.isAbsent = false;
-            watched.reports++;
+    void onReported(NodeDown report) {
+        NodeState state = nodes.get(report.node());
+        if (state != null && state.boot == report.boot()) {
+            state.isSeen = false;
+            state.isAbsent = false;
+            state.reportCount++;
         }
     }
 }

@@ -43,71 +43,71 @@ import org.slf4j.LoggerFactory;
  * down. It runs on every node, and acts only on the Raft leader.
  *
  * <pre>
- * metadata changes --collected--> check the affected queues --PlacementPlanner.next--> commands --answered--> check
+ * metadata changes --collected--> check the affected queues --PlacementPlanner.nextStep--> commands --answered--> check
  * liveness changes ------------> NodeDownDetector --up-to-date read, still absent--> NodeDown
  * </pre>
  *
  * <p>The only state is the set of queues to check. After an outcome that is stale, unknown or lost with the Raft
  * leadership the queue is checked again. A queue has one step without an answer at a time. Owned by its executor.
- * Bounds: {@link #STEPS_MAX} steps without an answer, {@link #MAX_ADDS} of them additions,
- * {@link #QUEUES_PER_TURN} queues per turn, {@link #CONCERNED_MAX}
+ * Bounds: {@link #MAX_IN_FLIGHT_STEPS} steps without an answer, {@link #MAX_IN_FLIGHT_ADDS} of them additions,
+ * {@link #QUEUES_PER_PASS} queues per turn, {@link #MAX_DIRTY_QUEUES}
  * queues to check (beyond it all queues are checked).
  */
 public final class PlacementController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementController.class);
     /** Also the maximum per command, far below the size limit of a log entry. */
-    static final int STEPS_MAX = 1_000;
+    static final int MAX_IN_FLIGHT_STEPS = 1_000;
     /** The event loops open, compare and synchronise new mirrors in order, so live traffic waits behind each batch. */
-    static final int MAX_ADDS = 100;
+    static final int MAX_IN_FLIGHT_ADDS = 100;
     /** A turn takes a few milliseconds, so the event loop can still serve its sockets. */
-    static final int QUEUES_PER_TURN = 500;
+    static final int QUEUES_PER_PASS = 500;
 
-    static final int CONCERNED_MAX = 10_000;
+    static final int MAX_DIRTY_QUEUES = 10_000;
 
     private static final long TICK_NANOS = Duration.ofSeconds(1).toNanos();
     /** The interval while a node is absent. It is short, because clients may wait for a queue. */
-    private static final long ABSENT_TICK_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long ABSENCE_CHECK_NANOS = Duration.ofMillis(100).toNanos();
 
     private static final long REBALANCER_TICK_NANOS = Duration.ofMillis(200).toNanos();
-    private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
     private final MetadataStore store;
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final PlacementSettings settings;
-    private final LeaderMover moves;
+    private final LeaderMover plannedMoves;
     private final Rebalancer rebalancer;
-    private final NodeDownDetector absences;
+    private final NodeDownDetector nodeDownDetector;
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
-    private final Set<QueueName> concerned = new LinkedHashSet<>();
-    private final Map<Long, PlacementStep> underWay = new HashMap<>();
+    private final Set<QueueName> dirtyQueues = new LinkedHashSet<>();
+    private final Map<Long, PlacementStep> inFlightSteps = new HashMap<>();
     /** Why queues cannot be planned. They stay where they are, and each check tries again. Read on any thread. */
     private final Map<QueueName, String> failures = new ConcurrentHashMap<>();
 
-    private final Set<NodeName> reporting = new HashSet<>();
+    private final Set<NodeName> nodesBeingReported = new HashSet<>();
     /** An event arrived that was not processed yet. Written on any thread. */
-    private volatile boolean hasMissed = true;
+    private volatile boolean needsSweep = true;
 
     /** The vhosts whose policies have changed since the last turn, with the definitions before that. */
-    private final Map<VhostName, DefinitionsImage> policiesBefore = new HashMap<>();
+    private final Map<VhostName, DefinitionsImage> definitionsBeforePolicyChange = new HashMap<>();
 
-    private DefinitionsImage collected = DefinitionsImage.EMPTY;
-    private Map<String, List<NodeName>> collectedZones = Map.of();
-    private Set<String> collectedMoves = Set.of();
+    private DefinitionsImage lastDefinitions = DefinitionsImage.EMPTY;
+    private Map<String, List<NodeName>> lastZones = Map.of();
+    private Set<String> lastMoveTasks = Set.of();
     private boolean isSweeping;
     /** All queues up to this one were checked; null for none. */
-    private @Nullable QueueName sweptTo;
+    private @Nullable QueueName sweepCursor;
 
-    private long lastSweep;
-    private boolean isTurnDue;
-    private boolean isTicking;
-    private boolean isWatchDue;
+    private long lastSweepNanos;
+    private boolean isPassScheduled;
+    private boolean isStarted;
+    private boolean isLivenessCheckScheduled;
     private volatile boolean isClosed;
 
     /**
      * Does nothing before {@link #start}.
      *
-     * @param moves asks the leader of a queue to begin a planned move; the request may be lost
+     * @param plannedMoves asks the leader of a queue to begin a planned move; the request may be lost
      */
     public PlacementController(
             MetadataStore store,
@@ -115,24 +115,24 @@ public final class PlacementController implements AutoCloseable {
             SerialExecutor executor,
             NodeClock clock,
             PlacementSettings settings,
-            Consumer<Move.Step> moves) {
+            Consumer<Move.Step> plannedMoves) {
         this.store = store;
         this.executor = executor;
         this.clock = clock;
         this.settings = settings;
-        this.moves = new LeaderMover(store, executor, clock, moves);
-        this.rebalancer = new Rebalancer(store, executor, this.moves);
-        this.absences = new NodeDownDetector(liveness, store, settings.unseenGrace());
-        store.addListener(this::changed);
-        liveness.onChange(() -> executor.execute(this::watch));
-        store.onRaftLeader(() -> executor.execute(this::watch));
+        this.plannedMoves = new LeaderMover(store, executor, clock, plannedMoves);
+        this.rebalancer = new Rebalancer(store, executor, this.plannedMoves);
+        this.nodeDownDetector = new NodeDownDetector(liveness, store, settings.unseenGrace());
+        store.addListener(this::onMetadataChanged);
+        liveness.addChangeListener(() -> executor.execute(this::checkLiveness));
+        store.addRaftLeaderListener(() -> executor.execute(this::checkLiveness));
     }
 
     /** Starts the controller. Called once, on any thread. */
     public void start() {
         executor.execute(() -> {
-            isTicking = true;
-            lastSweep = clock.nanoTime();
+            isStarted = true;
+            lastSweepNanos = clock.nanoTime();
             tick();
             tickRebalancer();
         });
@@ -150,8 +150,8 @@ public final class PlacementController implements AutoCloseable {
      * @param weights how much each queue counts; one with 0 stays where it is
      * @return the moves, once they are planned
      */
-    public CompletionStage<RebalanceTracker> rebalance(ToLongFunction<QueueName> weights, boolean movesReplicas) {
-        return rebalancer.begin(weights, movesReplicas);
+    public CompletionStage<RebalanceTracker> rebalance(ToLongFunction<QueueName> weights, boolean includeReplicas) {
+        return rebalancer.start(weights, includeReplicas);
     }
 
     /** Cancels the moves of replicas, and with them the rebalance of any node. @return their number */
@@ -160,25 +160,28 @@ public final class PlacementController implements AutoCloseable {
     }
 
     /** Moves the leaders of these queues to this node, where it has a mirror in sync that the policy wants. Any thread. */
-    public void bringBack(List<QueueName> queues) {
+    public void moveLeadersToLocalNode(List<QueueName> queues) {
         moveLeaders(queues, store.localNode());
     }
 
     /**
-     * The same as {@link #bringBack} for any node.
+     * The same as {@link #moveLeadersToLocalNode} for any node.
      *
      * @return the number of moves that were tried, when they have ended
      */
-    public CompletionStage<Integer> moveLeaders(List<QueueName> queues, NodeName to) {
+    public CompletionStage<Integer> moveLeaders(List<QueueName> queues, NodeName target) {
         ClusterImage image = store.cluster();
-        List<QueuePlacement> placed = queues.stream()
+        List<QueuePlacement> placements = queues.stream()
                 .map(image::placement)
                 .filter(Objects::nonNull)
-                .filter(each -> hasKnownPolicy(image, each))
+                .filter(placement -> hasReadablePolicy(image, placement))
                 .toList();
-        List<Move.Step> steps = LeaderBalancer.towards(
-                to, new PlannedLoads(image), placed, each -> matchers.mirroring(image.definitions(), each.queue()));
-        return moves.move(steps).thenApply(done -> steps.size());
+        List<Move.Step> steps = LeaderBalancer.planMovesTo(
+                target,
+                new PlannedLoads(image),
+                placements,
+                placement -> matchers.mirroring(image.definitions(), placement.queue()));
+        return plannedMoves.move(steps).thenApply(outcome -> steps.size());
     }
 
     /** Why the next step of some queues cannot be planned, in a sentence each. Only the Raft leader knows. Any thread. */
@@ -186,100 +189,105 @@ public final class PlacementController implements AutoCloseable {
         return Map.copyOf(failures);
     }
 
-    private boolean hasKnownPolicy(ClusterImage image, QueuePlacement placement) {
-        return FaultIsolation.faultOf(() -> matchers.mirroring(image.definitions(), placement.queue())) == null;
+    private boolean hasReadablePolicy(ClusterImage image, QueuePlacement placement) {
+        return FaultIsolation.runCatching(() -> matchers.mirroring(image.definitions(), placement.queue())) == null;
     }
 
-    private boolean leads() {
-        return isTicking && !isClosed && store.isRaftLeader() && store.hasMajority();
+    private boolean isActive() {
+        return isStarted && !isClosed && store.isRaftLeader() && store.hasMajority();
     }
 
-    private void changed(ClusterDelta delta, ClusterImage image) {
+    private void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         if (isClosed || delta.isNewBinding()) {
             return;
         }
         if (!store.isRaftLeader()) {
-            hasMissed = true;
+            needsSweep = true;
             if (!delta.nodes().isEmpty()) {
-                executor.execute(this::watch);
+                executor.execute(this::checkLiveness);
             }
             return;
         }
-        executor.execute(() -> collect(delta, image));
+        executor.execute(() -> markDirtyQueues(delta, image));
     }
 
-    private void collect(ClusterDelta delta, ClusterImage image) {
-        delta.definitions().policies().forEach(vhost -> policiesBefore.putIfAbsent(vhost, collected));
-        collected = image.definitions();
-        Map<String, List<NodeName>> zones = delta.definitions().hasParameters() ? image.zones() : collectedZones;
-        if (hasMissed || delta.isReload() || !delta.nodes().isEmpty() || !zones.equals(collectedZones)) {
-            hasMissed = false;
-            sweep();
+    private void markDirtyQueues(ClusterDelta delta, ClusterImage image) {
+        delta.definitions()
+                .policies()
+                .forEach(vhost -> definitionsBeforePolicyChange.putIfAbsent(vhost, lastDefinitions));
+        lastDefinitions = image.definitions();
+        Map<String, List<NodeName>> zones = delta.definitions().hasParameters() ? image.zones() : lastZones;
+        if (needsSweep || delta.isReload() || !delta.nodes().isEmpty() || !zones.equals(lastZones)) {
+            needsSweep = false;
+            startSweep();
         }
-        collectMoves(image);
+        markMoveChanges(image);
         if (!delta.nodes().isEmpty()) {
-            watch();
+            checkLiveness();
         }
-        for (ClusterDelta.PlacementChange each : delta.placements()) {
-            if (each.after() != null) {
-                concerned.add(each.queue());
+        for (ClusterDelta.PlacementChange change : delta.placements()) {
+            if (change.after() != null) {
+                dirtyQueues.add(change.queue());
             } else {
-                failures.remove(each.queue());
+                failures.remove(change.queue());
             }
         }
-        if (concerned.size() > CONCERNED_MAX) {
-            sweep();
+        if (dirtyQueues.size() > MAX_DIRTY_QUEUES) {
+            startSweep();
         }
-        planTurn(settings.collect().toNanos());
+        schedulePass(settings.batchDelay().toNanos());
     }
 
     /** The queues whose move has begun or ended. */
-    private void collectMoves(ClusterImage image) {
-        Set<String> before = collectedMoves;
-        Set<String> now = Set.copyOf(ReplicaMove.tasks(image).keySet());
-        collectedMoves = now;
-        Stream.concat(before.stream(), now.stream())
-                .filter(task -> before.contains(task) != now.contains(task))
+    private void markMoveChanges(ClusterImage image) {
+        Set<String> previous = lastMoveTasks;
+        Set<String> current = Set.copyOf(ReplicaMove.tasks(image).keySet());
+        lastMoveTasks = current;
+        Stream.concat(previous.stream(), current.stream())
+                .filter(task -> previous.contains(task) != current.contains(task))
                 .forEach(task -> {
                     ReplicaMove move = ReplicaMove.parse(image, task);
                     QueuePlacement queue = move == null ? null : image.placement(move.incarnation());
                     if (queue != null) {
-                        concerned.add(queue.queue());
+                        dirtyQueues.add(queue.queue());
                     }
                 });
     }
 
     /** To match every queue with every policy again would make an import of many policies quadratic. */
-    private void collectPolicies() {
-        policiesBefore.forEach((vhost, before) ->
-                PolicyMatcher.queuesAffected(before, collected, vhost).forEach(each -> concerned.add(each.name())));
+    private void markPolicyChanges() {
+        definitionsBeforePolicyChange.forEach(
+                (vhost, previous) -> PolicyMatcher.affectedQueues(previous, lastDefinitions, vhost)
+                        .forEach(queue -> dirtyQueues.add(queue.name())));
     }
 
     /** Checks all queues, from the first. */
-    private void sweep() {
+    private void startSweep() {
         // Changes may have passed while another node was the Raft leader.
-        collected = store.cluster().definitions();
-        collectedZones = store.cluster().zones();
-        policiesBefore.clear();
-        concerned.clear();
+        lastDefinitions = store.cluster().definitions();
+        lastZones = store.cluster().zones();
+        definitionsBeforePolicyChange.clear();
+        dirtyQueues.clear();
         isSweeping = true;
-        sweptTo = null;
-        lastSweep = clock.nanoTime();
+        sweepCursor = null;
+        lastSweepNanos = clock.nanoTime();
     }
 
     private void tick() {
         if (isClosed) {
             return;
         }
-        watch();
-        if (leads()) {
-            if (hasMissed || clock.nanoTime() - lastSweep >= settings.recheck().toNanos()) {
-                hasMissed = false;
-                sweep();
+        checkLiveness();
+        if (isActive()) {
+            if (needsSweep
+                    || clock.nanoTime() - lastSweepNanos
+                            >= settings.sweepInterval().toNanos()) {
+                needsSweep = false;
+                startSweep();
             }
-            planTurn(0);
+            schedulePass(0);
         } else {
-            hasMissed = true;
+            needsSweep = true;
             failures.clear();
         }
         executor.schedule(this::tick, TICK_NANOS);
@@ -288,78 +296,79 @@ public final class PlacementController implements AutoCloseable {
     private void tickRebalancer() {
         if (!isClosed) {
             executor.schedule(this::tickRebalancer, REBALANCER_TICK_NANOS);
-            rebalancer.look();
+            rebalancer.poll();
         }
     }
 
-    private void planTurn(long delayNanos) {
-        if (!isTurnDue && (isSweeping || !concerned.isEmpty() || !policiesBefore.isEmpty())) {
-            isTurnDue = true;
-            executor.schedule(this::turn, delayNanos);
+    private void schedulePass(long delayNanos) {
+        if (!isPassScheduled && (isSweeping || !dirtyQueues.isEmpty() || !definitionsBeforePolicyChange.isEmpty())) {
+            isPassScheduled = true;
+            executor.schedule(this::runPass, delayNanos);
         }
     }
 
-    private void turn() {
-        isTurnDue = false;
-        if (!leads()) {
-            concerned.clear();
+    private void runPass() {
+        isPassScheduled = false;
+        if (!isActive()) {
+            dirtyQueues.clear();
             isSweeping = false;
-            policiesBefore.clear();
-            hasMissed = true;
+            definitionsBeforePolicyChange.clear();
+            needsSweep = true;
             return;
         }
-        if (FaultIsolation.faultOf(this::collectPolicies) != null || concerned.size() > CONCERNED_MAX) {
-            sweep();
+        if (FaultIsolation.runCatching(this::markPolicyChanges) != null || dirtyQueues.size() > MAX_DIRTY_QUEUES) {
+            startSweep();
         }
-        policiesBefore.clear();
-        long adds = underWay.values().stream()
+        definitionsBeforePolicyChange.clear();
+        long inFlightAdds = inFlightSteps.values().stream()
                 .filter(PlacementStep.Add.class::isInstance)
                 .count();
-        int capacity = Math.min(STEPS_MAX - underWay.size(), MAX_ADDS - (int) adds);
+        int capacity = Math.min(MAX_IN_FLIGHT_STEPS - inFlightSteps.size(), MAX_IN_FLIGHT_ADDS - (int) inFlightAdds);
         if (capacity <= 0) {
             return; // the answers to these steps start the next turn
         }
         ClusterImage image = store.cluster();
-        ProposalBatch plan = new ProposalBatch(image);
-        List<QueueName> queues = nextQueues(image, Math.min(QUEUES_PER_TURN, capacity));
+        ProposalBatch batch = new ProposalBatch(image);
+        List<QueueName> queues = pollQueuesToCheck(image, Math.min(QUEUES_PER_PASS, capacity));
         for (QueueName queue : queues) {
             QueuePlacement placement = image.placement(queue);
             // A queue with a step without an answer is checked again when the answer arrives.
-            if (placement != null && !underWay.containsKey(placement.incarnation())) {
-                note(queue, FaultIsolation.faultOf(() -> plan.look(placement)));
+            if (placement != null && !inFlightSteps.containsKey(placement.incarnation())) {
+                recordPlanningResult(queue, FaultIsolation.runCatching(() -> batch.planNextStep(placement)));
             }
         }
-        plan.propose();
-        planTurn(0);
+        batch.propose();
+        schedulePass(0);
     }
 
-    private void note(QueueName queue, @Nullable Throwable fault) {
-        if (fault == null) {
+    private void recordPlanningResult(QueueName queue, @Nullable Throwable error) {
+        if (error == null) {
             failures.remove(queue);
             return;
         }
         String reason = "its mirrors are unchanged, because placement on " + store.localNode() + " failed with "
-                + FaultIsolation.reason(fault);
+                + FaultIsolation.describe(error);
         if (!reason.equals(failures.put(queue, reason))) {
-            LOG.error("cannot plan the replica placement of queue {}", queue, fault);
+            LOG.error("cannot plan the replica placement of queue {}", queue, error);
         }
     }
 
-    private List<QueueName> nextQueues(ClusterImage image, int max) {
+    private List<QueueName> pollQueuesToCheck(ClusterImage image, int max) {
         List<QueueName> queues = new ArrayList<>();
-        for (var each = concerned.iterator(); each.hasNext() && queues.size() < max; ) {
+        for (var each = dirtyQueues.iterator(); each.hasNext() && queues.size() < max; ) {
             queues.add(each.next());
             each.remove();
         }
         if (isSweeping && queues.size() < max) {
-            QueueName from = sweptTo;
-            var rest = from == null ? image.placements() : image.placements().tailMap(from, false);
-            for (QueueName each : rest.keySet()) {
+            QueueName cursor = sweepCursor;
+            var remaining =
+                    cursor == null ? image.placements() : image.placements().tailMap(cursor, false);
+            for (QueueName queue : remaining.keySet()) {
                 if (queues.size() >= max) {
                     return queues;
                 }
-                queues.add(each);
-                sweptTo = each;
+                queues.add(queue);
+                sweepCursor = queue;
             }
             isSweeping = false;
         }
@@ -372,126 +381,127 @@ public final class PlacementController implements AutoCloseable {
         private final PlannedLoads loads;
         private final List<AddReplica.Step> adds = new ArrayList<>();
         private final List<RemoveReplica.Step> removals = new ArrayList<>();
-        private final List<Move.Step> leads = new ArrayList<>();
+        private final List<Move.Step> leaderMoves = new ArrayList<>();
 
         ProposalBatch(ClusterImage image) {
             this.image = image;
             this.loads = new PlannedLoads(image);
-            underWay.forEach((incarnation, step) -> {
+            inFlightSteps.forEach((incarnation, step) -> {
                 QueuePlacement placement = image.placement(incarnation);
                 if (placement != null) {
-                    count(placement, step);
+                    addToLoads(placement, step);
                 }
             });
         }
 
-        void look(QueuePlacement placement) {
-            PlacementStep step =
-                    PlacementPlanner.next(loads, placement, matchers.mirroring(image.definitions(), placement.queue()));
+        void planNextStep(QueuePlacement placement) {
+            PlacementStep step = PlacementPlanner.nextStep(
+                    loads, placement, matchers.mirroring(image.definitions(), placement.queue()));
             if (step == null) {
                 return;
             }
-            underWay.put(placement.incarnation(), step);
-            count(placement, step);
+            inFlightSteps.put(placement.incarnation(), step);
+            addToLoads(placement, step);
             LOG.debug("queue {}: {}", placement.queue(), step);
             if (step instanceof PlacementStep.Add add) {
-                adds.add(add.of(placement));
+                adds.add(add.toCommandStep(placement));
             } else if (step instanceof PlacementStep.Remove remove) {
-                removals.add(remove.of(placement));
+                removals.add(remove.toCommandStep(placement));
             } else if (step instanceof PlacementStep.Lead lead) {
-                leads.add(lead.of(placement));
+                leaderMoves.add(lead.toCommandStep(placement));
             } else if (step instanceof PlacementStep.Force force) {
                 LOG.warn(
                         "queue {} continues with an incomplete replica: its last complete one was wiped or forgotten",
                         placement.queue());
-                await(store.propose(force.of(placement)), List.of(placement.incarnation()));
+                recheckOnCompletion(store.propose(force.toCommand(placement)), List.of(placement.incarnation()));
             }
         }
 
         /** Counts a step that the image does not contain yet. */
-        private void count(QueuePlacement placement, PlacementStep step) {
+        private void addToLoads(QueuePlacement placement, PlacementStep step) {
             NodeName leader = placement.leader();
             if (step instanceof PlacementStep.Add add && placement.replica(add.node()) == null) {
-                loads.added(add.node());
+                loads.recordReplicaAdded(add.node());
             } else if (step instanceof PlacementStep.Remove remove && placement.replica(remove.node()) != null) {
-                loads.removed(remove.node());
+                loads.recordReplicaRemoved(remove.node());
             } else if (step instanceof PlacementStep.Lead lead && leader != null && !placement.isLedBy(lead.node())) {
-                loads.moved(leader, lead.node());
+                loads.recordLeaderMoved(leader, lead.node());
             }
         }
 
         void propose() {
-            if (adds.size() + removals.size() + leads.size() > 0) {
+            if (adds.size() + removals.size() + leaderMoves.size() > 0) {
                 LOG.info(
                         "placement: {} mirrors to add, {} replicas to remove, {} leaders to move",
                         adds.size(),
                         removals.size(),
-                        leads.size());
+                        leaderMoves.size());
             }
             if (!adds.isEmpty()) {
-                await(
+                recheckOnCompletion(
                         store.propose(new AddReplica(List.copyOf(adds))),
                         adds.stream().map(AddReplica.Step::incarnation).toList());
             }
             if (!removals.isEmpty()) {
-                await(
+                recheckOnCompletion(
                         store.propose(new RemoveReplica(List.copyOf(removals))),
                         removals.stream().map(RemoveReplica.Step::incarnation).toList());
             }
-            if (!leads.isEmpty()) {
-                await(
-                        moves.move(List.copyOf(leads)),
-                        leads.stream().map(Move.Step::incarnation).toList());
+            if (!leaderMoves.isEmpty()) {
+                recheckOnCompletion(
+                        plannedMoves.move(List.copyOf(leaderMoves)),
+                        leaderMoves.stream().map(Move.Step::incarnation).toList());
             }
         }
     }
 
-    private void await(CompletionStage<Outcome> steps, List<Long> incarnations) {
-        steps.whenComplete((outcome, failure) -> executor.execute(() -> answered(incarnations, outcome, failure)));
+    private void recheckOnCompletion(CompletionStage<Outcome> proposal, List<Long> incarnations) {
+        proposal.whenComplete(
+                (outcome, failure) -> executor.execute(() -> onStepsCompleted(incarnations, outcome, failure)));
     }
 
-    private void answered(List<Long> incarnations, @Nullable Outcome outcome, @Nullable Throwable failure) {
-        boolean isUnknown = failure != null || outcome == null;
-        if (isUnknown) {
+    private void onStepsCompleted(List<Long> incarnations, @Nullable Outcome outcome, @Nullable Throwable failure) {
+        boolean isOutcomeUnknown = failure != null || outcome == null;
+        if (isOutcomeUnknown) {
             // There may be no majority, so an immediate retry would not help.
-            executor.schedule(() -> lookAgain(incarnations), AGAIN_NANOS);
+            executor.schedule(() -> recheck(incarnations), RETRY_NANOS);
         } else {
-            lookAgain(incarnations);
+            recheck(incarnations);
         }
     }
 
-    private void lookAgain(List<Long> incarnations) {
+    private void recheck(List<Long> incarnations) {
         ClusterImage image = store.cluster();
         for (long incarnation : incarnations) {
-            underWay.remove(incarnation);
+            inFlightSteps.remove(incarnation);
             QueuePlacement placement = image.placement(incarnation);
             if (placement != null) {
-                concerned.add(placement.queue());
+                dirtyQueues.add(placement.queue());
             }
         }
-        planTurn(settings.collect().toNanos());
+        schedulePass(settings.batchDelay().toNanos());
     }
 
-    private void watch() {
-        if (!isTicking || isClosed) {
+    private void checkLiveness() {
+        if (!isStarted || isClosed) {
             return;
         }
-        List<NodeDown> due = absences.look(store.cluster(), clock.nanoTime());
-        if (absences.isAnyAbsent() && !isWatchDue) {
-            isWatchDue = true;
+        List<NodeDown> downNodes = nodeDownDetector.findDownNodes(store.cluster(), clock.nanoTime());
+        if (nodeDownDetector.isAnyAbsent() && !isLivenessCheckScheduled) {
+            isLivenessCheckScheduled = true;
             executor.schedule(
                     () -> {
-                        isWatchDue = false;
-                        watch();
+                        isLivenessCheckScheduled = false;
+                        checkLiveness();
                     },
-                    ABSENT_TICK_NANOS);
+                    ABSENCE_CHECK_NANOS);
         }
-        if (!leads()) {
+        if (!isActive()) {
             return;
         }
-        for (NodeDown each : due) {
-            if (reporting.add(each.node())) {
-                report(each);
+        for (NodeDown down : downNodes) {
+            if (nodesBeingReported.add(down.node())) {
+                reportNodeDown(down);
             }
         }
     }
@@ -500,19 +510,21 @@ public final class PlacementController implements AutoCloseable {
      * Asks the majority before a silent node is reported. A node that was frozen sees no other node when it wakes up. The
      * answer tells it whether it is still the Raft leader. Meanwhile it also hears which nodes are alive.
      */
-    private void report(NodeDown down) {
-        (absences.isProved(down) ? CompletableFuture.completedStage(store.cluster()) : store.clusterUpToDate())
+    private void reportNodeDown(NodeDown command) {
+        (nodeDownDetector.isExitConfirmed(command)
+                        ? CompletableFuture.completedStage(store.cluster())
+                        : store.clusterUpToDate())
                 .whenComplete((image, failure) -> executor.execute(() -> {
-                    if (failure != null || !leads() || !absences.isStillAbsent(image, down)) {
-                        reporting.remove(down.node());
+                    if (failure != null || !isActive() || !nodeDownDetector.isStillAbsent(image, command)) {
+                        nodesBeingReported.remove(command.node());
                         return;
                     }
-                    LOG.warn("node {} (boot {}) is unreachable: marking it as down", down.node(), down.boot());
-                    store.propose(down)
-                            .whenComplete((outcome, unknown) -> executor.execute(() -> {
-                                reporting.remove(down.node());
-                                if (unknown == null && !outcome.isRefused()) {
-                                    absences.reported(down);
+                    LOG.warn("node {} (boot {}) is unreachable: marking it as down", command.node(), command.boot());
+                    store.propose(command)
+                            .whenComplete((outcome, proposalFailure) -> executor.execute(() -> {
+                                nodesBeingReported.remove(command.node());
+                                if (proposalFailure == null && !outcome.isRefused()) {
+                                    nodeDownDetector.onReported(command);
                                 }
                             }));
                 }));

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>no mirroring: the leader where it is, no mirrors;
- *   <li>{@code all}: every live node; the replica of a node that is down stays, and catches up when the node returns;
+ *   <li>{@code desiredForAll}: every live node; the replica of a node that is down stays, and catches up when the node returns;
  *   <li>{@code exactly n}: the leader, and the nodes that {@link ZoneAwareSelector} chooses. It prefers the target of a
  *       {@link ReplicaMove}, then the oldest mirrors in sync, then the oldest others. A mirror that is down does not count,
  *       unless {@code ha-replace-lost} is false. It stays until enough others are in sync;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * the wanted number are in sync, and a live one that has left the in-sync set only when all wanted ones are in it. Then
  * move the leader from an unwanted or draining node to a wanted mirror in sync.
  * Nothing happens while the queue has no leader, or while the leader may not commit yet. Otherwise an empty new replica
- * could be the only one left to promote. But a queue that {@linkplain QueuePlacement#waitsInVain waits in vain} gets a
+ * could be the only one left to promote. But a queue that {@linkplain QueuePlacement#isStuckLeaderless waits in vain} gets a
  * leader by force, as soon as all its replicas are live to be compared.
  */
 public final class PlacementPlanner {
@@ -41,56 +41,58 @@ public final class PlacementPlanner {
      * The placement that a policy asks for, given the current metadata.
      *
      * @param nodes live nodes that should hold the queue, the preferred leader first
-     * @param awaited nodes that are down and keep their replica
-     * @param copies the number of replicas in sync above which a surplus one can be removed
-     * @param leaving live replicas that give way to another zone or to a move. They serve until all wanted ones are in sync.
+     * @param awaitedNodes nodes that are down and keep their replica
+     * @param requiredInSync the number of replicas in sync above which a surplus one can be removed
+     * @param leavingNodes live replicas that give way to another zone or to a move. They serve until all wanted ones are in sync.
      */
-    record DesiredPlacement(List<NodeName> nodes, Set<NodeName> awaited, int copies, List<NodeName> leaving) {
-        DesiredPlacement(List<NodeName> nodes, Set<NodeName> awaited, int copies) {
-            this(nodes, awaited, copies, List.of());
+    record DesiredPlacement(
+            List<NodeName> nodes, Set<NodeName> awaitedNodes, int requiredInSync, List<NodeName> leavingNodes) {
+        DesiredPlacement(List<NodeName> nodes, Set<NodeName> awaitedNodes, int requiredInSync) {
+            this(nodes, awaitedNodes, requiredInSync, List.of());
         }
 
-        boolean wants(NodeName node) {
+        boolean includes(NodeName node) {
             return nodes.contains(node);
         }
     }
 
     /** The next step of a queue. Null when the placement is as wanted, or when a mirror must first come into sync. */
-    public static @Nullable PlacementStep next(
+    public static @Nullable PlacementStep nextStep(
             PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy) {
         NodeName leader = queue.leader();
-        if (queue.waitsInVain() && queue.nodes().stream().allMatch(loads::canHold)) {
+        if (queue.isStuckLeaderless() && queue.nodes().stream().allMatch(loads::canHoldQueues)) {
             return new PlacementStep.Force();
         }
         if (leader == null || !queue.isOpened()) {
             return null;
         }
-        DesiredPlacement wish = wish(loads, queue, leader, policy);
-        for (NodeName node : wish.nodes()) {
+        DesiredPlacement desired = desiredPlacement(loads, queue, leader, policy);
+        for (NodeName node : desired.nodes()) {
             if (queue.replica(node) == null) {
                 return new PlacementStep.Add(node);
             }
         }
-        NodeName surplus = surplus(loads, queue, wish);
-        if (surplus != null) {
-            return new PlacementStep.Remove(surplus);
+        NodeName removable = findRemovableReplica(loads, queue, desired);
+        if (removable != null) {
+            return new PlacementStep.Remove(removable);
         }
-        NodeName next = betterLeader(loads, leader, wish, queue.inSync());
-        return next == null ? null : new PlacementStep.Lead(next);
+        NodeName newLeader = findBetterLeader(loads, leader, desired, queue.inSync());
+        return newLeader == null ? null : new PlacementStep.Lead(newLeader);
     }
 
     /** The placement of the queue when all its new mirrors are in sync: the leader first, nodes that are down last. */
-    public static List<NodeName> target(PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy) {
+    public static List<NodeName> targetNodes(
+            PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy) {
         NodeName leader = queue.leader();
         if (leader == null) {
             return queue.nodes();
         }
-        DesiredPlacement wish = wish(loads, queue, leader, policy);
-        NodeName next = betterLeader(loads, leader, wish, wish.nodes());
+        DesiredPlacement desired = desiredPlacement(loads, queue, leader, policy);
+        NodeName newLeader = findBetterLeader(loads, leader, desired, desired.nodes());
         Set<NodeName> nodes = new LinkedHashSet<>();
-        nodes.add(next == null ? leader : next);
-        nodes.addAll(wish.nodes());
-        nodes.addAll(wish.awaited());
+        nodes.add(newLeader == null ? leader : newLeader);
+        nodes.addAll(desired.nodes());
+        nodes.addAll(desired.awaitedNodes());
         return List.copyOf(nodes);
     }
 
@@ -98,7 +100,9 @@ public final class PlacementPlanner {
     public static @Nullable NodeName successor(
             PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy, List<NodeName> inSync) {
         NodeName leader = queue.leader();
-        return leader == null ? null : betterLeader(loads, leader, wish(loads, queue, leader, policy), inSync);
+        return leader == null
+                ? null
+                : findBetterLeader(loads, leader, desiredPlacement(loads, queue, leader, policy), inSync);
     }
 
     /**
@@ -107,28 +111,29 @@ public final class PlacementPlanner {
      */
     public static boolean needsSync(PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy) {
         NodeName leader = queue.leader();
-        if (leader == null || policy == null || !hasLateMirror(loads, queue)) {
+        if (leader == null || policy == null || !hasLiveUnsyncedMirror(loads, queue)) {
             return false;
         }
         if (queue.abandoned().isEmpty()) {
             ReplicaMove move = ReplicaMove.of(loads.image(), queue.incarnation());
-            return move != null && isUnderWay(loads, queue, policy, move);
+            return move != null && isMoveInProgress(loads, queue, policy, move);
         }
-        DesiredPlacement wish = wish(loads, queue, leader, policy);
+        DesiredPlacement desired = desiredPlacement(loads, queue, leader, policy);
         return !policy.isSyncAutomatic()
-                && queue.abandoned().stream().allMatch(loads::canHold)
+                && queue.abandoned().stream().allMatch(loads::canHoldQueues)
                 && queue.nodes().stream()
-                        .anyMatch(each -> loads.canHold(each)
-                                && !wish.wants(each)
-                                && !wish.leaving().contains(each));
+                        .anyMatch(node -> loads.canHoldQueues(node)
+                                && !desired.includes(node)
+                                && !desired.leavingNodes().contains(node));
     }
 
-    static boolean hasLateMirror(PlannedLoads loads, QueuePlacement queue) {
-        return queue.replicas().stream().anyMatch(each -> !each.isInSync() && loads.canHold(each.node()));
+    static boolean hasLiveUnsyncedMirror(PlannedLoads loads, QueuePlacement queue) {
+        return queue.replicas().stream()
+                .anyMatch(replica -> !replica.isInSync() && loads.canHoldQueues(replica.node()));
     }
 
     /** Whether the steps of the queue lead to the end of this move, which is recorded in the metadata. */
-    static boolean isUnderWay(
+    static boolean isMoveInProgress(
             PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy, ReplicaMove move) {
         NodeName leader = queue.leader();
         if (leader == null
@@ -136,60 +141,63 @@ public final class PlacementPlanner {
                 || !queue.abandoned().isEmpty()) {
             return false;
         }
-        DesiredPlacement wish = wish(loads, queue, leader, policy);
-        return wish.wants(move.to())
-                && !wish.wants(move.from())
-                && !wish.awaited().contains(move.from());
+        DesiredPlacement desired = desiredPlacement(loads, queue, leader, policy);
+        return desired.includes(move.to())
+                && !desired.includes(move.from())
+                && !desired.awaitedNodes().contains(move.from());
     }
 
-    static DesiredPlacement wish(
+    static DesiredPlacement desiredPlacement(
             PlannedLoads loads, QueuePlacement queue, NodeName leader, @Nullable MirroringPolicy policy) {
         if (policy == null) {
-            return alone(loads, queue, leader);
+            return desiredWithoutMirrors(loads, queue, leader);
         }
         return switch (policy.mode()) {
-            case ALL -> all(loads, queue);
-            case EXACTLY -> exactly(loads, queue, leader, policy);
-            case NODES -> listed(loads, queue, leader, policy.nodes());
+            case ALL -> desiredForAll(loads, queue);
+            case EXACTLY -> desiredForExactly(loads, queue, leader, policy);
+            case NODES -> desiredForNodes(loads, queue, leader, policy.nodes());
         };
     }
 
-    private static DesiredPlacement alone(PlannedLoads loads, QueuePlacement queue, NodeName leader) {
+    private static DesiredPlacement desiredWithoutMirrors(PlannedLoads loads, QueuePlacement queue, NodeName leader) {
         // A leader on a node that has become a witness should move if another replica can take over.
-        NodeName only = loads.canHold(leader)
+        NodeName soleNode = loads.canHoldQueues(leader)
                 ? leader
-                : queue.inSync().stream().filter(loads::canHold).findFirst().orElse(leader);
-        return new DesiredPlacement(List.of(only), Set.of(), 1);
+                : queue.inSync().stream()
+                        .filter(loads::canHoldQueues)
+                        .findFirst()
+                        .orElse(leader);
+        return new DesiredPlacement(List.of(soleNode), Set.of(), 1);
     }
 
-    private static DesiredPlacement all(PlannedLoads loads, QueuePlacement queue) {
-        List<NodeName> nodes = Stream.concat(queue.nodes().stream(), loads.holders().stream())
-                .filter(loads::canHold)
+    private static DesiredPlacement desiredForAll(PlannedLoads loads, QueuePlacement queue) {
+        List<NodeName> nodes = Stream.concat(queue.nodes().stream(), loads.eligibleNodes().stream())
+                .filter(loads::canHoldQueues)
                 .distinct()
                 .toList();
-        return new DesiredPlacement(nodes, Set.copyOf(down(loads, queue)), nodes.size());
+        return new DesiredPlacement(nodes, Set.copyOf(downNodes(loads, queue)), nodes.size());
     }
 
-    private static DesiredPlacement exactly(
+    private static DesiredPlacement desiredForExactly(
             PlannedLoads loads, QueuePlacement queue, NodeName leader, MirroringPolicy policy) {
         int count = policy.count();
-        Comparator<Replica> byUse = Comparator.comparing((Replica each) -> !queue.isLedBy(each.node()))
-                .thenComparing(each -> !each.isInSync());
+        Comparator<Replica> byPreference = Comparator.comparing((Replica replica) -> !queue.isLedBy(replica.node()))
+                .thenComparing(replica -> !replica.isInSync());
         List<NodeName> live = queue.replicas().stream()
-                .filter(each -> loads.canHold(each.node()))
-                .sorted(byUse) // the sort is stable, so the oldest comes first among equals
+                .filter(replica -> loads.canHoldQueues(replica.node()))
+                .sorted(byPreference) // the sort is stable, so the oldest comes first among equals
                 .map(Replica::node)
                 .toList();
-        List<NodeName> present = live.subList(0, Math.min(count, live.size()));
-        List<NodeName> down = down(loads, queue);
-        int wanted = Math.max(present.size(), count - (policy.isLostReplaced() ? 0 : down.size()));
-        int possible = Math.min(wanted, loads.holders().size());
-        List<NodeName> awaited = down.subList(0, Math.min(down.size(), count - possible));
+        List<NodeName> currentNodes = live.subList(0, Math.min(count, live.size()));
+        List<NodeName> downNodes = downNodes(loads, queue);
+        int desiredCount = Math.max(currentNodes.size(), count - (policy.isLostReplaced() ? 0 : downNodes.size()));
+        int feasibleCount = Math.min(desiredCount, loads.eligibleNodes().size());
+        List<NodeName> awaitedNodes = downNodes.subList(0, Math.min(downNodes.size(), count - feasibleCount));
 
-        List<NodeName> nodes = new ArrayList<>(loads.canHold(leader) ? List.of(leader) : List.of());
+        List<NodeName> nodes = new ArrayList<>(loads.canHoldQueues(leader) ? List.of(leader) : List.of());
         List<NodeName> preferred = new ArrayList<>(live);
         ReplicaMove move = ReplicaMove.of(loads.image(), queue.incarnation());
-        if (move != null && loads.canHold(move.to()) && queue.replica(move.from()) != null) {
+        if (move != null && loads.canHoldQueues(move.to()) && queue.replica(move.from()) != null) {
             nodes.remove(move.from());
             preferred.remove(move.to());
             preferred.add(0, move.to());
@@ -197,66 +205,74 @@ public final class PlacementPlanner {
                 preferred.add(move.from());
             }
         }
-        List<NodeName> taken = Stream.concat(nodes.stream(), awaited.stream()).toList();
-        nodes.addAll(ZoneAwareSelector.choose(loads, taken, preferred, possible - nodes.size()));
-        List<NodeName> leaving =
-                present.stream().filter(each -> !nodes.contains(each)).toList();
-        return new DesiredPlacement(nodes, new LinkedHashSet<>(awaited), count, leaving);
+        List<NodeName> fixedNodes =
+                Stream.concat(nodes.stream(), awaitedNodes.stream()).toList();
+        nodes.addAll(ZoneAwareSelector.choose(loads, fixedNodes, preferred, feasibleCount - nodes.size()));
+        List<NodeName> leavingNodes =
+                currentNodes.stream().filter(node -> !nodes.contains(node)).toList();
+        return new DesiredPlacement(nodes, new LinkedHashSet<>(awaitedNodes), count, leavingNodes);
     }
 
-    private static DesiredPlacement listed(
-            PlannedLoads loads, QueuePlacement queue, NodeName leader, List<NodeName> listed) {
-        List<NodeName> nodes = listed.stream().filter(loads::canHold).toList();
-        List<NodeName> down = down(loads, queue);
+    private static DesiredPlacement desiredForNodes(
+            PlannedLoads loads, QueuePlacement queue, NodeName leader, List<NodeName> listedNodes) {
+        List<NodeName> nodes = listedNodes.stream().filter(loads::canHoldQueues).toList();
+        List<NodeName> downNodes = downNodes(loads, queue);
         if (nodes.isEmpty()) {
-            return listed.stream().noneMatch(loads::isHolderKnown)
-                    ? alone(loads, queue, leader)
+            return listedNodes.stream().noneMatch(loads::isDataNode)
+                    ? desiredWithoutMirrors(loads, queue, leader)
                     : new DesiredPlacement(
-                            queue.nodes().stream().filter(loads::canHold).toList(),
-                            Set.copyOf(down),
+                            queue.nodes().stream().filter(loads::canHoldQueues).toList(),
+                            Set.copyOf(downNodes),
                             Integer.MAX_VALUE);
         }
-        down.retainAll(listed);
-        return new DesiredPlacement(nodes, Set.copyOf(down), nodes.size());
+        downNodes.retainAll(listedNodes);
+        return new DesiredPlacement(nodes, Set.copyOf(downNodes), nodes.size());
     }
 
     /** Nodes of the queue that are down and may return with their replica, the oldest first. */
-    private static List<NodeName> down(PlannedLoads loads, QueuePlacement queue) {
-        List<NodeName> down = new ArrayList<>(queue.nodes());
-        down.removeIf(each -> loads.canHold(each) || !loads.isHolderKnown(each));
-        return down;
+    private static List<NodeName> downNodes(PlannedLoads loads, QueuePlacement queue) {
+        List<NodeName> downNodes = new ArrayList<>(queue.nodes());
+        downNodes.removeIf(node -> loads.canHoldQueues(node) || !loads.isDataNode(node));
+        return downNodes;
     }
 
     /** The youngest replica that may be removed now, or null. All wanted replicas exist, in sync or not. */
-    private static @Nullable NodeName surplus(PlannedLoads loads, QueuePlacement queue, DesiredPlacement wish) {
+    private static @Nullable NodeName findRemovableReplica(
+            PlannedLoads loads, QueuePlacement queue, DesiredPlacement desired) {
         if (!queue.abandoned().isEmpty()) {
             return null;
         }
-        long inSync = queue.inSync().stream().filter(loads::canHold).count();
-        long wantedInSync = wish.nodes().stream().filter(queue::isInSync).count();
+        long liveInSyncCount =
+                queue.inSync().stream().filter(loads::canHoldQueues).count();
+        long desiredInSyncCount =
+                desired.nodes().stream().filter(queue::isInSync).count();
         List<Replica> replicas = queue.replicas();
         for (int i = replicas.size() - 1; i >= 0; i--) {
             NodeName node = replicas.get(i).node();
-            if (wish.wants(node) || queue.isLedBy(node) || wish.awaited().contains(node)) {
+            if (desired.includes(node)
+                    || queue.isLedBy(node)
+                    || desired.awaitedNodes().contains(node)) {
                 continue;
             }
-            boolean isSuperfluous;
-            if (!loads.isHolderKnown(node)) {
+            boolean isRemovable;
+            if (!loads.isDataNode(node)) {
                 // A node that has become a witness never counts again, so its replica can go even if fewer than wanted
                 // remain.
-                int possible = wish.nodes().size() + wish.awaited().size();
-                isSuperfluous = wantedInSync >= Math.min(wish.copies(), possible);
-            } else if (!loads.canHold(node)) {
-                isSuperfluous = wantedInSync >= wish.copies();
+                int feasibleCount =
+                        desired.nodes().size() + desired.awaitedNodes().size();
+                isRemovable = desiredInSyncCount >= Math.min(desired.requiredInSync(), feasibleCount);
+            } else if (!loads.canHoldQueues(node)) {
+                isRemovable = desiredInSyncCount >= desired.requiredInSync();
             } else if (replicas.get(i).isInSync()) {
-                isSuperfluous = inSync > wish.copies();
+                isRemovable = liveInSyncCount > desired.requiredInSync();
             } else {
                 // One that was in sync, or is leaving, has most messages and is back long before its successor.
                 boolean mayReturn =
-                        replicas.get(i).leftAt() > 0 || wish.leaving().contains(node);
-                isSuperfluous = !mayReturn || wantedInSync == wish.nodes().size();
+                        replicas.get(i).leftAt() > 0 || desired.leavingNodes().contains(node);
+                isRemovable =
+                        !mayReturn || desiredInSyncCount == desired.nodes().size();
             }
-            if (isSuperfluous) {
+            if (isRemovable) {
                 return node;
             }
         }
@@ -264,22 +280,24 @@ public final class PlacementPlanner {
     }
 
     /** The replica that should lead instead, or null. */
-    private static @Nullable NodeName betterLeader(
-            PlannedLoads loads, NodeName leader, DesiredPlacement wish, List<NodeName> inSync) {
-        List<NodeName> serving = new ArrayList<>(wish.nodes());
-        if (!inSync.containsAll(wish.nodes())) {
-            serving.addAll(wish.leaving());
+    private static @Nullable NodeName findBetterLeader(
+            PlannedLoads loads, NodeName leader, DesiredPlacement desired, List<NodeName> inSync) {
+        List<NodeName> servingNodes = new ArrayList<>(desired.nodes());
+        if (!inSync.containsAll(desired.nodes())) {
+            servingNodes.addAll(desired.leavingNodes());
         }
-        boolean isWanted = serving.contains(leader);
-        if (isWanted && !loads.isDraining(leader)) {
+        boolean isLeaderDesired = servingNodes.contains(leader);
+        if (isLeaderDesired && !loads.isDraining(leader)) {
             return null;
         }
-        List<NodeName> able = serving.stream().filter(inSync::contains).toList();
-        Stream<NodeName> fit = able.stream().filter(each -> !each.equals(leader) && !loads.isDraining(each));
-        if (isWanted) {
+        List<NodeName> inSyncNodes =
+                servingNodes.stream().filter(inSync::contains).toList();
+        Stream<NodeName> candidates =
+                inSyncNodes.stream().filter(node -> !node.equals(leader) && !loads.isDraining(node));
+        if (isLeaderDesired) {
             // The node is being drained, so its queues spread over the others.
-            return fit.min(Comparator.comparingInt(loads::leaders)).orElse(null);
+            return candidates.min(Comparator.comparingInt(loads::leaderCount)).orElse(null);
         }
-        return fit.findFirst().or(() -> able.stream().findFirst()).orElse(null);
+        return candidates.findFirst().or(() -> inSyncNodes.stream().findFirst()).orElse(null);
     }
 }

@@ -11,28 +11,28 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 public sealed interface PlacementStep {
     /** Adds an empty replica on a node. */
     record Add(NodeName node) implements PlacementStep {
-        public AddReplica.Step of(QueuePlacement queue) {
+        public AddReplica.Step toCommandStep(QueuePlacement queue) {
             return new AddReplica.Step(queue.incarnation(), node, queue.version());
         }
     }
 
     /** Makes the least behind replica the leader, whatever the policy says. */
     record Force() implements PlacementStep {
-        public ForceLeader of(QueuePlacement queue) {
+        public ForceLeader toCommand(QueuePlacement queue) {
             return new ForceLeader(queue.incarnation());
         }
     }
 
     /** Makes another member of the in-sync set the leader. */
     record Lead(NodeName node) implements PlacementStep {
-        public Move.Step of(QueuePlacement queue) {
+        public Move.Step toCommandStep(QueuePlacement queue) {
             return new Move.Step(queue.incarnation(), node, queue.epoch(), queue.version());
         }
     }
 
     /** Removes the replica of a node. */
     record Remove(NodeName node) implements PlacementStep {
-        public RemoveReplica.Step of(QueuePlacement queue) {
+        public RemoveReplica.Step toCommandStep(QueuePlacement queue) {
             return new RemoveReplica.Step(queue.incarnation(), node, queue.version(), false);
         }
     }

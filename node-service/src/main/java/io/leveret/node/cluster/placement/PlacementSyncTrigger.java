@@ -21,38 +21,38 @@ import org.jspecify.annotations.Nullable;
  * name for each local leader with an abandoned replica.
  */
 public final class PlacementSyncTrigger {
-    private static final long LOOK_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
 
     private final MetadataStore store;
     private final SerialExecutor executor;
-    private final Consumer<QueueName> synchronise;
+    private final Consumer<QueueName> syncAction;
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
-    private final Set<QueueName> merging = new HashSet<>();
+    private final Set<QueueName> mergingQueues = new HashSet<>();
 
-    private PlacementSyncTrigger(MetadataStore store, SerialExecutor executor, Consumer<QueueName> synchronise) {
+    private PlacementSyncTrigger(MetadataStore store, SerialExecutor executor, Consumer<QueueName> syncAction) {
         this.store = store;
         this.executor = executor;
-        this.synchronise = synchronise;
+        this.syncAction = syncAction;
     }
 
-    /** @param synchronise does what {@code sync_queue} does */
-    public static void start(MetadataStore store, SerialExecutor executor, Consumer<QueueName> synchronise) {
-        PlacementSyncTrigger sync = new PlacementSyncTrigger(store, executor, synchronise);
-        store.addListener(sync::changed);
-        sync.changed(ClusterDelta.RELOAD, store.cluster());
-        executor.execute(sync::look);
+    /** @param syncAction does what {@code sync_queue} does */
+    public static void start(MetadataStore store, SerialExecutor executor, Consumer<QueueName> syncAction) {
+        PlacementSyncTrigger trigger = new PlacementSyncTrigger(store, executor, syncAction);
+        store.addListener(trigger::onMetadataChanged);
+        trigger.onMetadataChanged(ClusterDelta.RELOAD, store.cluster());
+        executor.execute(trigger::poll);
     }
 
-    private void changed(ClusterDelta delta, ClusterImage image) {
+    private void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         if (delta.isReload()) {
-            image.placements().values().forEach(this::note);
+            image.placements().values().forEach(this::trackIfMerging);
         }
-        delta.placements().forEach(each -> note(each.after()));
+        delta.placements().forEach(change -> trackIfMerging(change.after()));
     }
 
-    private void note(@Nullable QueuePlacement queue) {
+    private void trackIfMerging(@Nullable QueuePlacement queue) {
         if (queue != null && isMerging(queue)) {
-            executor.execute(() -> merging.add(queue.queue()));
+            executor.execute(() -> mergingQueues.add(queue.queue()));
         }
     }
 
@@ -62,27 +62,29 @@ public final class PlacementSyncTrigger {
                 && !queue.abandoned().isEmpty();
     }
 
-    private void look() {
-        executor.schedule(this::look, LOOK_NANOS);
+    private void poll() {
+        executor.schedule(this::poll, POLL_INTERVAL_NANOS);
         PlannedLoads loads = new PlannedLoads(store.cluster());
         ClusterImage image = loads.image();
-        merging.removeIf(each -> !isMerging(image.placement(each)));
-        merging.forEach(each -> ask(loads, image.placement(each)));
+        mergingQueues.removeIf(queue -> !isMerging(image.placement(queue)));
+        mergingQueues.forEach(queue -> syncIfNeeded(loads, image.placement(queue)));
         for (String task : ReplicaMove.tasks(image).keySet()) {
             ReplicaMove move = ReplicaMove.parse(image, task);
-            ask(loads, move == null ? null : image.placement(move.incarnation()));
+            syncIfNeeded(loads, move == null ? null : image.placement(move.incarnation()));
         }
     }
 
-    private void ask(PlannedLoads loads, @Nullable QueuePlacement queue) {
-        if (queue == null || !queue.isLedBy(store.localNode()) || !PlacementPlanner.hasLateMirror(loads, queue)) {
+    private void syncIfNeeded(PlannedLoads loads, @Nullable QueuePlacement queue) {
+        if (queue == null
+                || !queue.isLedBy(store.localNode())
+                || !PlacementPlanner.hasLiveUnsyncedMirror(loads, queue)) {
             return;
         }
         // The placement controller reports a queue whose policy cannot be read.
-        FaultIsolation.faultOf(() -> {
+        FaultIsolation.runCatching(() -> {
             if (PlacementPlanner.needsSync(
                     loads, queue, matchers.mirroring(loads.image().definitions(), queue.queue()))) {
-                synchronise.accept(queue.queue());
+                syncAction.accept(queue.queue());
             }
         });
     }

@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlannedLoads {
     /** The node with the fewest queues first. Nodes in maintenance come last. */
-    private final Comparator<NodeName> byReplicas = Comparator.comparing(this::isDraining)
-            .thenComparingInt(this::replicas)
+    private final Comparator<NodeName> byReplicaCount = Comparator.comparing(this::isDraining)
+            .thenComparingInt(this::replicaCount)
             .thenComparing(Comparator.naturalOrder());
 
     private final ClusterImage image;
-    private final List<NodeName> holders;
-    private final Map<NodeName, Integer> moreLeaders = new HashMap<>();
-    private final Map<NodeName, Integer> moreReplicas = new HashMap<>();
+    private final List<NodeName> eligibleNodes;
+    private final Map<NodeName, Integer> leaderDeltas = new HashMap<>();
+    private final Map<NodeName, Integer> replicaDeltas = new HashMap<>();
 
     /** The loads of an image, without planned steps. */
     public PlannedLoads(ClusterImage image) {
         this.image = image;
-        this.holders = image.nodes().values().stream()
+        this.eligibleNodes = image.nodes().values().stream()
                 .filter(ClusterNode::canHoldQueues)
                 .map(ClusterNode::name)
                 .toList();
@@ -40,19 +40,19 @@ public final class PlannedLoads {
     }
 
     /** Nodes that may hold replicas, by name. */
-    List<NodeName> holders() {
-        return holders;
+    List<NodeName> eligibleNodes() {
+        return eligibleNodes;
     }
 
-    boolean canHold(NodeName node) {
-        ClusterNode known = image.node(node);
-        return known != null && known.canHoldQueues();
+    boolean canHoldQueues(NodeName node) {
+        ClusterNode recorded = image.node(node);
+        return recorded != null && recorded.canHoldQueues();
     }
 
     /** Whether the node holds queues, or may hold them again when it returns. */
-    boolean isHolderKnown(NodeName node) {
-        ClusterNode known = image.node(node);
-        return known != null && !known.isWitness();
+    boolean isDataNode(NodeName node) {
+        ClusterNode recorded = image.node(node);
+        return recorded != null && !recorded.isWitness();
     }
 
     boolean isDraining(NodeName node) {
@@ -64,33 +64,33 @@ public final class PlannedLoads {
         return image.zone(node);
     }
 
-    int leaders(NodeName node) {
-        return image.load(node).leaders() + moreLeaders.getOrDefault(node, 0);
+    int leaderCount(NodeName node) {
+        return image.load(node).leaders() + leaderDeltas.getOrDefault(node, 0);
     }
 
-    int replicas(NodeName node) {
-        return image.load(node).replicas() + moreReplicas.getOrDefault(node, 0);
+    int replicaCount(NodeName node) {
+        return image.load(node).replicas() + replicaDeltas.getOrDefault(node, 0);
     }
 
-    Comparator<NodeName> byReplicas() {
-        return byReplicas;
+    Comparator<NodeName> byReplicaCount() {
+        return byReplicaCount;
     }
 
     /** Counts all replicas that a queue gains on its way to these nodes. */
-    public void planned(QueuePlacement queue, List<NodeName> target) {
-        target.stream().filter(node -> queue.replica(node) == null).forEach(this::added);
+    public void recordTarget(QueuePlacement queue, List<NodeName> target) {
+        target.stream().filter(node -> queue.replica(node) == null).forEach(this::recordReplicaAdded);
     }
 
-    void added(NodeName node) {
-        moreReplicas.merge(node, 1, Integer::sum);
+    void recordReplicaAdded(NodeName node) {
+        replicaDeltas.merge(node, 1, Integer::sum);
     }
 
-    void removed(NodeName node) {
-        moreReplicas.merge(node, -1, Integer::sum);
+    void recordReplicaRemoved(NodeName node) {
+        replicaDeltas.merge(node, -1, Integer::sum);
     }
 
-    void moved(NodeName from, NodeName to) {
-        moreLeaders.merge(from, -1, Integer::sum);
-        moreLeaders.merge(to, 1, Integer::sum);
+    void recordLeaderMoved(NodeName from, NodeName to) {
+        leaderDeltas.merge(from, -1, Integer::sum);
+        leaderDeltas.merge(to, 1, Integer::sum);
     }
 }

@@ -29,76 +29,83 @@ public final class RebalancePlanner {
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
 
     /**
-     * @param steps the moves of leaders that follow those of replicas
-     * @param leaders by incarnation, the last leader of each queue that gets another one
+     * @param leaderMoves the moves of leaders that follow those of replicas
+     * @param newLeaders by incarnation, the last leader of each queue that gets another one
      */
-    record Plan(List<ReplicaMove> replicas, List<Move.Step> steps, Map<Long, NodeName> leaders, List<String> notes) {}
+    record Plan(
+            List<ReplicaMove> replicaMoves,
+            List<Move.Step> leaderMoves,
+            Map<Long, NodeName> newLeaders,
+            List<String> notes) {}
 
     /**
      * The moves of a rebalance, sorted by their nodes.
      *
      * @param weights how much each queue counts; one with 0 stays where it is
      */
-    public RebalancePlan rebalance(ClusterImage image, ToLongFunction<QueueName> weights, boolean movesReplicas) {
-        Plan plan = plan(image, weights, movesReplicas);
+    public RebalancePlan preview(ClusterImage image, ToLongFunction<QueueName> weights, boolean includeReplicas) {
+        Plan plan = plan(image, weights, includeReplicas);
         return new RebalancePlan(
-                counted(plan.replicas().stream()
-                        .map(each ->
-                                new QueueMoves(each.from().value(), each.to().value(), 1))),
-                counted(plan.leaders().entrySet().stream()
-                        .map(each -> new QueueMoves(
-                                String.valueOf(Objects.requireNonNull(image.placement(each.getKey()))
+                groupByNodes(plan.replicaMoves().stream()
+                        .map(move ->
+                                new QueueMoves(move.from().value(), move.to().value(), 1))),
+                groupByNodes(plan.newLeaders().entrySet().stream()
+                        .map(entry -> new QueueMoves(
+                                String.valueOf(Objects.requireNonNull(image.placement(entry.getKey()))
                                         .leader()),
-                                each.getValue().value(),
+                                entry.getValue().value(),
                                 1))),
                 plan.notes());
     }
 
-    Plan plan(ClusterImage image, ToLongFunction<QueueName> weights, boolean movesReplicas) {
+    Plan plan(ClusterImage image, ToLongFunction<QueueName> weights, boolean includeReplicas) {
         PlannedLoads loads = new PlannedLoads(image);
         Function<QueuePlacement, @Nullable MirroringPolicy> policies =
-                each -> matchers.mirroring(image.definitions(), each.queue());
+                placement -> matchers.mirroring(image.definitions(), placement.queue());
         List<QueuePlacement> queues = image.placements().values().stream()
-                .filter(each -> weights.applyAsLong(each.queue()) > 0
-                        && FaultIsolation.faultOf(() -> matchers.mirroring(image.definitions(), each.queue())) == null)
+                .filter(placement -> weights.applyAsLong(placement.queue()) > 0
+                        && FaultIsolation.runCatching(() -> matchers.mirroring(image.definitions(), placement.queue()))
+                                == null)
                 .toList();
-        List<ReplicaMove> replicas = List.of();
+        List<ReplicaMove> replicaMoves = List.of();
         List<String> notes = new ArrayList<>();
-        if (movesReplicas && new FeatureFlags(image).isEnabled(Feature.REPLICA_PLACEMENT)) {
-            ReplicaBalancer balance = new ReplicaBalancer(loads, queues, policies, weights);
-            replicas = balance.moves();
-            queues = balance.result();
-            if (balance.unsettled() > 0) {
-                notes.add("The replicas of " + balance.unsettled() + (balance.unsettled() == 1 ? " queue" : " queues")
+        if (includeReplicas && new FeatureFlags(image).isEnabled(Feature.REPLICA_PLACEMENT)) {
+            ReplicaBalancer balancer = new ReplicaBalancer(loads, queues, policies, weights);
+            replicaMoves = balancer.moves();
+            queues = balancer.resultingPlacements();
+            if (balancer.immovableCount() > 0) {
+                notes.add("The replicas of " + balancer.immovableCount()
+                        + (balancer.immovableCount() == 1 ? " queue" : " queues")
                         + " stay where they are, because not all of them are in sync.");
             }
-        } else if (movesReplicas) {
+        } else if (includeReplicas) {
             notes.add("Replicas move only when all nodes are upgraded, and the feature flag "
                     + Feature.REPLICA_PLACEMENT.flag() + " is enabled.");
         }
         List<Move.Step> steps = LeaderBalancer.plan(loads, queues, policies, weights);
-        return new Plan(replicas, steps, leaders(image, queues, steps), notes);
+        return new Plan(replicaMoves, steps, finalLeaders(image, queues, steps), notes);
     }
 
-    private static Map<Long, NodeName> leaders(ClusterImage image, List<QueuePlacement> queues, List<Move.Step> steps) {
+    private static Map<Long, NodeName> finalLeaders(
+            ClusterImage image, List<QueuePlacement> queues, List<Move.Step> steps) {
         Map<Long, NodeName> leaders = new HashMap<>();
-        for (QueuePlacement each : queues) {
-            NodeName leader = each.leader();
+        for (QueuePlacement placement : queues) {
+            NodeName leader = placement.leader();
             if (leader != null) {
-                leaders.put(each.incarnation(), leader);
+                leaders.put(placement.incarnation(), leader);
             }
         }
-        steps.forEach(each -> leaders.put(each.incarnation(), each.to()));
+        steps.forEach(step -> leaders.put(step.incarnation(), step.to()));
         leaders.entrySet()
-                .removeIf(each ->
-                        Objects.requireNonNull(image.placement(each.getKey())).isLedBy(each.getValue()));
+                .removeIf(entry ->
+                        Objects.requireNonNull(image.placement(entry.getKey())).isLedBy(entry.getValue()));
         return leaders;
     }
 
-    private static List<QueueMoves> counted(Stream<QueueMoves> single) {
+    private static List<QueueMoves> groupByNodes(Stream<QueueMoves> singleMoves) {
         Map<String, Map<String, Integer>> counts = new TreeMap<>();
-        single.forEach(each ->
-                counts.computeIfAbsent(each.from(), from -> new TreeMap<>()).merge(each.to(), 1, Integer::sum));
+        singleMoves.forEach(moves ->
+                counts.computeIfAbsent(moves.from(), from -> new TreeMap<>()).merge(moves.to(), 1, Integer::sum));
         List<QueueMoves> moves = new ArrayList<>();
         counts.forEach((from, targets) -> targets.forEach((to, count) -> moves.add(new QueueMoves(from, to, count))));
         return moves;

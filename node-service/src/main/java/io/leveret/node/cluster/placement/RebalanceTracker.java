@@ -13,47 +13,47 @@ import java.util.function.Supplier;
 
 /** The progress of a rebalance, which runs in the background. Any thread. */
 public final class RebalanceTracker {
-    final CompletableFuture<Boolean> end = new CompletableFuture<>();
+    final CompletableFuture<Boolean> completion = new CompletableFuture<>();
     final AtomicInteger replicasMoved = new AtomicInteger();
 
     private final RebalancePlanner.Plan plan;
-    private volatile Map<Long, NodeName> leaders;
+    private volatile Map<Long, NodeName> targetLeaders;
 
     RebalanceTracker(RebalancePlanner.Plan plan) {
         this.plan = plan;
-        this.leaders = plan.leaders();
+        this.targetLeaders = plan.newLeaders();
     }
 
     /** One that had nothing to do. */
     public static RebalanceTracker none() {
-        RebalanceTracker none =
+        RebalanceTracker tracker =
                 new RebalanceTracker(new RebalancePlanner.Plan(List.of(), List.of(), Map.of(), List.of()));
-        none.end.complete(true);
-        return none;
+        tracker.completion.complete(true);
+        return tracker;
     }
 
     /** The leaders are planned again when the replicas have moved, because that may take long. */
-    void replanned(ClusterImage image, Map<Long, NodeName> remaining) {
-        Map<Long, NodeName> next = new HashMap<>(leaders);
-        next.entrySet().removeIf(each -> !isReached(image, each));
-        next.putAll(remaining);
-        leaders = next;
+    void onLeadersReplanned(ClusterImage image, Map<Long, NodeName> remaining) {
+        Map<Long, NodeName> updated = new HashMap<>(targetLeaders);
+        updated.entrySet().removeIf(entry -> !hasTargetLeader(image, entry));
+        updated.putAll(remaining);
+        targetLeaders = updated;
     }
 
-    /** @param current is asked last, so that a rebalance that has ended shows all its moves */
-    public RebalanceProgress progress(Supplier<ClusterImage> current) {
-        boolean hasEnded = end.isDone();
-        Map<Long, NodeName> wanted = leaders;
-        ClusterImage image = current.get();
-        int moved = (int) wanted.entrySet().stream()
-                .filter(each -> isReached(image, each))
+    /** @param imageSupplier is asked last, so that a rebalance that has ended shows all its moves */
+    public RebalanceProgress progress(Supplier<ClusterImage> imageSupplier) {
+        boolean isFinished = completion.isDone();
+        Map<Long, NodeName> targets = targetLeaders;
+        ClusterImage image = imageSupplier.get();
+        int movedCount = (int) targets.entrySet().stream()
+                .filter(entry -> hasTargetLeader(image, entry))
                 .count();
         return new RebalanceProgress(
-                wanted.size(), moved, hasEnded, plan.replicas().size(), replicasMoved.get(), plan.notes());
+                targets.size(), movedCount, isFinished, plan.replicaMoves().size(), replicasMoved.get(), plan.notes());
     }
 
     /** A deleted queue needs no move. */
-    private static boolean isReached(ClusterImage image, Map.Entry<Long, NodeName> leader) {
+    private static boolean hasTargetLeader(ClusterImage image, Map.Entry<Long, NodeName> leader) {
         QueuePlacement queue = image.placement(leader.getKey());
         return queue == null || queue.isLedBy(leader.getValue());
     }

@@ -29,45 +29,47 @@ import org.slf4j.LoggerFactory;
  * when the move is done or has become impossible. The placement controller takes the steps, so a move is as safe as a change of
  * policy, and is undone by the usual rules if this node fails.
  *
- * <p>Owned by its executor. Bounds: one rebalance, which a later one replaces, and {@link #MOVES_MAX} moves at a time.
+ * <p>Owned by its executor. Bounds: one rebalance, which a later one replaces, and {@link #MAX_CONCURRENT_MOVES} moves at a time.
  */
 final class Rebalancer {
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
     /** Each move keeps one more copy of its queue on disk. */
-    static final int MOVES_MAX = 32;
+    static final int MAX_CONCURRENT_MOVES = 32;
 
     private final MetadataStore store;
     private final SerialExecutor executor;
-    private final LeaderMover leaders;
-    private final RebalancePlanner forecast = new RebalancePlanner();
+    private final LeaderMover leaderMover;
+    private final RebalancePlanner planner = new RebalancePlanner();
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
     /** Tasks whose removal is proposed, and not answered. */
-    private final Set<String> leaving = new HashSet<>();
+    private final Set<String> tasksBeingReleased = new HashSet<>();
 
-    private @Nullable ReplicaPhase run;
+    private @Nullable ReplicaPhase replicaPhase;
 
-    Rebalancer(MetadataStore store, SerialExecutor executor, LeaderMover leaders) {
+    Rebalancer(MetadataStore store, SerialExecutor executor, LeaderMover leaderMover) {
         this.store = store;
         this.executor = executor;
-        this.leaders = leaders;
+        this.leaderMover = leaderMover;
     }
 
     /** Any thread. See {@link PlacementController#rebalance}. */
-    CompletionStage<RebalanceTracker> begin(ToLongFunction<QueueName> weights, boolean movesReplicas) {
+    CompletionStage<RebalanceTracker> start(ToLongFunction<QueueName> weights, boolean includeReplicas) {
         return store.clusterUpToDate().thenApply(image -> {
-            RebalancePlanner.Plan plan = forecast.plan(image, weights, movesReplicas);
+            RebalancePlanner.Plan plan = planner.plan(image, weights, includeReplicas);
             LOG.info(
                     "rebalance: {} replicas and {} leaders to move",
-                    plan.replicas().size(),
-                    plan.leaders().size());
+                    plan.replicaMoves().size(),
+                    plan.newLeaders().size());
             RebalanceTracker progress = new RebalanceTracker(plan);
             executor.execute(() -> {
-                if (run != null) {
-                    run.progress.end.complete(false);
+                if (replicaPhase != null) {
+                    replicaPhase.progress.completion.complete(false);
                 }
-                run = plan.replicas().isEmpty() ? null : new ReplicaPhase(plan, progress, weights);
-                if (run == null) {
-                    leaders.move(plan.steps()).whenComplete((done, failure) -> progress.end.complete(true));
+                replicaPhase = plan.replicaMoves().isEmpty() ? null : new ReplicaPhase(plan, progress, weights);
+                if (replicaPhase == null) {
+                    leaderMover
+                            .move(plan.leaderMoves())
+                            .whenComplete((outcome, failure) -> progress.completion.complete(true));
                 }
             });
             return progress;
@@ -77,46 +79,48 @@ final class Rebalancer {
     /** Any thread. See {@link PlacementController#cancelRebalance}. */
     CompletionStage<Integer> cancel() {
         return store.clusterUpToDate().thenCompose(image -> {
-            CompletableFuture<?>[] removed = ReplicaMove.tasks(image).entrySet().stream()
-                    .map(each -> leave(each.getKey(), each.getValue()).toCompletableFuture())
+            CompletableFuture<?>[] releases = ReplicaMove.tasks(image).entrySet().stream()
+                    .map(entry ->
+                            proposeRelease(entry.getKey(), entry.getValue()).toCompletableFuture())
                     .toArray(CompletableFuture[]::new);
-            return CompletableFuture.allOf(removed).thenApply(all -> removed.length);
+            return CompletableFuture.allOf(releases).thenApply(ignored -> releases.length);
         });
     }
 
-    private CompletionStage<?> leave(String task, TaskOwner owner) {
+    private CompletionStage<?> proposeRelease(String task, TaskOwner owner) {
         return store.propose(new LeaveTask(task, owner.node(), owner.boot()));
     }
 
     /** Called some times a second. */
-    void look() {
+    void poll() {
         ClusterImage image = store.cluster();
-        if (run != null && run.advance(image)) {
-            run = null;
+        if (replicaPhase != null && replicaPhase.advance(image)) {
+            replicaPhase = null;
         }
         ReplicaMove.tasks(image).forEach((task, owner) -> {
-            boolean isOwn = owner.node().equals(store.localNode()) && owner.boot() == store.boot();
-            if (isOwn && !isUnderWay(image, ReplicaMove.parse(image, task))) {
-                end(task, owner);
+            boolean isLocal = owner.node().equals(store.localNode()) && owner.boot() == store.boot();
+            if (isLocal && !isMoveInProgress(image, ReplicaMove.parse(image, task))) {
+                releaseTask(task, owner);
             }
         });
     }
 
-    private void end(String task, TaskOwner owner) {
-        if (run != null) {
-            run.givenUp.add(task);
+    private void releaseTask(String task, TaskOwner owner) {
+        if (replicaPhase != null) {
+            replicaPhase.releasedTasks.add(task);
         }
-        if (leaving.add(task)) {
-            leave(task, owner).whenComplete((outcome, failure) -> executor.execute(() -> leaving.remove(task)));
+        if (tasksBeingReleased.add(task)) {
+            proposeRelease(task, owner)
+                    .whenComplete((outcome, failure) -> executor.execute(() -> tasksBeingReleased.remove(task)));
         }
     }
 
-    private boolean isUnderWay(ClusterImage image, @Nullable ReplicaMove move) {
+    private boolean isMoveInProgress(ClusterImage image, @Nullable ReplicaMove move) {
         QueuePlacement queue = move == null ? null : image.placement(move.incarnation());
         return move != null
                 && queue != null
-                && FaultIsolation.faultOf(() -> matchers.mirroring(image.definitions(), queue.queue())) == null
-                && PlacementPlanner.isUnderWay(
+                && FaultIsolation.runCatching(() -> matchers.mirroring(image.definitions(), queue.queue())) == null
+                && PlacementPlanner.isMoveInProgress(
                         new PlannedLoads(image), queue, matchers.mirroring(image.definitions(), queue.queue()), move);
     }
 
@@ -127,38 +131,39 @@ final class Rebalancer {
     private final class ReplicaPhase {
         final RebalanceTracker progress;
         /** Tasks that this node has ended. If another one goes before its move is done, the rebalance is cancelled. */
-        final Set<String> givenUp = new HashSet<>();
+        final Set<String> releasedTasks = new HashSet<>();
 
         private final ToLongFunction<QueueName> weights;
-        private final Set<ReplicaMove> waiting;
-        private final Map<Long, StartedMove> begun = new HashMap<>();
+        private final Set<ReplicaMove> pendingMoves;
+        private final Map<Long, StartedMove> startedMoves = new HashMap<>();
         private boolean isCancelled;
 
         ReplicaPhase(RebalancePlanner.Plan plan, RebalanceTracker progress, ToLongFunction<QueueName> weights) {
             this.progress = progress;
             this.weights = weights;
-            this.waiting = new LinkedHashSet<>(plan.replicas());
+            this.pendingMoves = new LinkedHashSet<>(plan.replicaMoves());
         }
 
         /** @return whether no replica is left to move */
         boolean advance(ClusterImage image) {
-            begun.values().removeIf(each -> each.proposal().isDone() && hasEnded(each));
+            startedMoves.values().removeIf(move -> move.proposal().isDone() && checkFinished(move));
             if (isCancelled) {
-                waiting.clear();
-                begun.values().forEach(each -> withdraw(image, each));
+                pendingMoves.clear();
+                startedMoves.values().forEach(move -> cancelMove(image, move));
             }
-            for (Iterator<ReplicaMove> next = waiting.iterator(); next.hasNext() && begun.size() < MOVES_MAX; ) {
-                ReplicaMove move = next.next();
-                if (!begun.containsKey(move.incarnation())) {
-                    next.remove();
-                    take(image, move);
+            for (Iterator<ReplicaMove> iterator = pendingMoves.iterator();
+                    iterator.hasNext() && startedMoves.size() < MAX_CONCURRENT_MOVES; ) {
+                ReplicaMove move = iterator.next();
+                if (!startedMoves.containsKey(move.incarnation())) {
+                    iterator.remove();
+                    claim(image, move);
                 }
             }
-            if (!begun.isEmpty()) {
+            if (!startedMoves.isEmpty()) {
                 return false;
             } else if (isCancelled) {
                 LOG.warn("rebalance: cancelled after {} replicas", progress.replicasMoved);
-                progress.end.complete(false);
+                progress.completion.complete(false);
             } else {
                 moveLeaders();
             }
@@ -166,34 +171,34 @@ final class Rebalancer {
         }
 
         /** If another rebalance has the task, the proposal is refused, and this one waits for the same move. */
-        private void take(ClusterImage image, ReplicaMove move) {
-            String task = move.task(image);
+        private void claim(ClusterImage image, ReplicaMove move) {
+            String task = move.taskName(image);
             if (task != null) {
                 CompletionStage<?> proposal = store.propose(new TakeTask(task, store.localNode(), store.boot()));
-                begun.put(move.incarnation(), new StartedMove(move, task, proposal.toCompletableFuture()));
+                startedMoves.put(move.incarnation(), new StartedMove(move, task, proposal.toCompletableFuture()));
             }
         }
 
-        private void withdraw(ClusterImage image, StartedMove each) {
-            TaskOwner owner = image.tasks().get(each.task());
+        private void cancelMove(ClusterImage image, StartedMove started) {
+            TaskOwner owner = image.tasks().get(started.task());
             if (owner != null) {
-                end(each.task(), owner);
+                releaseTask(started.task(), owner);
             }
         }
 
-        private boolean hasEnded(StartedMove each) {
+        private boolean checkFinished(StartedMove started) {
             ClusterImage image = store.cluster(); // has the effect of the proposal
-            if (image.tasks().containsKey(each.task())) {
+            if (image.tasks().containsKey(started.task())) {
                 return false;
             }
-            boolean isGivenUp = givenUp.remove(each.task());
-            if (each.move().isDone(image)) {
+            boolean wasReleasedLocally = releasedTasks.remove(started.task());
+            if (started.move().isDone(image)) {
                 progress.replicasMoved.incrementAndGet();
-            } else if (isGivenUp) {
+            } else if (wasReleasedLocally) {
                 LOG.warn(
                         "rebalance: a replica stays on {}, because its queue or {} has changed",
-                        each.move().from(),
-                        each.move().to());
+                        started.move().from(),
+                        started.move().to());
             } else {
                 isCancelled = true;
             }
@@ -203,11 +208,11 @@ final class Rebalancer {
         private void moveLeaders() {
             store.clusterUpToDate()
                     .thenCompose(image -> {
-                        RebalancePlanner.Plan rest = forecast.plan(image, weights, false);
-                        progress.replanned(image, rest.leaders());
-                        return leaders.move(rest.steps());
+                        RebalancePlanner.Plan leaderPlan = planner.plan(image, weights, false);
+                        progress.onLeadersReplanned(image, leaderPlan.newLeaders());
+                        return leaderMover.move(leaderPlan.leaderMoves());
                     })
-                    .whenComplete((done, failure) -> progress.end.complete(true));
+                    .whenComplete((outcome, failure) -> progress.completion.complete(true));
         }
     }
 }

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaBalancer {
     private final PlannedLoads loads;
     private final ToLongFunction<QueueName> weights;
-    private final Map<NodeName, Long> held = new HashMap<>();
+    private final Map<NodeName, Long> replicaWeights = new HashMap<>();
     private final List<ReplicaMove> moves = new ArrayList<>();
     private final List<PlannedQueue> queues = new ArrayList<>();
-    private int unsettled;
+    private int immovableCount;
 
     /** A queue, and its placement after the moves that are planned so far. */
     private static final class PlannedQueue {
@@ -58,21 +58,21 @@ final class ReplicaBalancer {
             if (policy == null) {
                 continue;
             }
-            placement.nodes().forEach(node -> held.merge(node, weight(queue), Long::sum));
+            placement.nodes().forEach(node -> replicaWeights.merge(node, weight(queue), Long::sum));
             if (policy.mode() == HaMode.EXACTLY) {
-                if (settle(queue, policy)) {
+                if (planPendingMove(queue, policy)) {
                     movable.add(queue);
                 } else {
-                    unsettled++;
+                    immovableCount++;
                 }
             }
         }
-        movable.sort(Comparator.comparingLong(each -> -weight(each)));
-        int planned;
+        movable.sort(Comparator.comparingLong(queue -> -weight(queue)));
+        int previousMoveCount;
         do {
-            planned = moves.size();
-            movable.forEach(this::improve);
-        } while (moves.size() > planned);
+            previousMoveCount = moves.size();
+            movable.forEach(this::planBestMove);
+        } while (moves.size() > previousMoveCount);
     }
 
     /** In the order in which each queue must make them. */
@@ -81,81 +81,82 @@ final class ReplicaBalancer {
     }
 
     /** The placements after the moves. */
-    List<QueuePlacement> result() {
-        return queues.stream().map(each -> each.after).toList();
+    List<QueuePlacement> resultingPlacements() {
+        return queues.stream().map(queue -> queue.after).toList();
     }
 
     /** The number of queues that cannot move now, because a replica is missing, down or unsynchronised. */
-    int unsettled() {
-        return unsettled;
+    int immovableCount() {
+        return immovableCount;
     }
 
     /** Plans the move that the queue is waiting in, if any. @return whether it then has its wanted replicas, all in sync */
-    private boolean settle(PlannedQueue queue, MirroringPolicy policy) {
-        QueuePlacement now = queue.before;
-        NodeName leader = now.leader();
-        if (leader == null || !now.isOpened() || !now.abandoned().isEmpty()) {
+    private boolean planPendingMove(PlannedQueue queue, MirroringPolicy policy) {
+        QueuePlacement current = queue.before;
+        NodeName leader = current.leader();
+        if (leader == null || !current.isOpened() || !current.abandoned().isEmpty()) {
             return false;
         }
-        PlacementPlanner.DesiredPlacement wish = PlacementPlanner.wish(loads, now, leader, policy);
-        List<NodeName> coming =
-                wish.nodes().stream().filter(each -> !now.isInSync(each)).toList();
-        if (!coming.isEmpty() && !wish.leaving().isEmpty()) {
-            move(queue, wish.leaving().get(0), coming.get(0));
+        PlacementPlanner.DesiredPlacement desired = PlacementPlanner.desiredPlacement(loads, current, leader, policy);
+        List<NodeName> unsyncedNodes =
+                desired.nodes().stream().filter(node -> !current.isInSync(node)).toList();
+        if (!unsyncedNodes.isEmpty() && !desired.leavingNodes().isEmpty()) {
+            addMove(queue, desired.leavingNodes().get(0), unsyncedNodes.get(0));
             queue.before = queue.after;
         }
         List<NodeName> inSync = queue.after.inSync();
         return inSync.size() == queue.after.replicas().size()
-                && inSync.size() == wish.nodes().size()
-                && inSync.containsAll(wish.nodes());
+                && inSync.size() == desired.nodes().size()
+                && inSync.containsAll(desired.nodes());
     }
 
     /** Plans the queue's most useful move, if one is worth it. A replica moves once at most, so the planning ends. */
-    private void improve(PlannedQueue queue) {
+    private void planBestMove(PlannedQueue queue) {
         List<NodeName> nodes = queue.after.nodes();
-        long best = LeaderBalancer.leastGap(weight(queue));
-        ReplicaMove found = null;
+        long bestGap = LeaderBalancer.minLoadGap(weight(queue));
+        ReplicaMove bestMove = null;
         // Mirrors come first, because clients do not notice their move.
         for (NodeName from : nodes.stream()
                 .filter(queue.before::isInSync)
                 .sorted(Comparator.comparing(queue.after::isLedBy))
                 .toList()) {
-            List<NodeName> staying =
-                    nodes.stream().filter(each -> !each.equals(from)).toList();
-            for (NodeName to : loads.holders()) {
-                long gap = held.getOrDefault(from, 0L) - held.getOrDefault(to, 0L);
-                if (gap > best
+            List<NodeName> otherNodes =
+                    nodes.stream().filter(node -> !node.equals(from)).toList();
+            for (NodeName to : loads.eligibleNodes()) {
+                long gap = replicaWeights.getOrDefault(from, 0L) - replicaWeights.getOrDefault(to, 0L);
+                if (gap > bestGap
                         && !nodes.contains(to)
                         && queue.before.replica(to) == null
                         && !loads.isDraining(to)
-                        && ZoneAwareSelector.sharing(loads, to, staying)
-                                <= ZoneAwareSelector.sharing(loads, from, staying)) {
-                    best = gap;
-                    found = new ReplicaMove(queue.before.incarnation(), from, to);
+                        && ZoneAwareSelector.countInSameZone(loads, to, otherNodes)
+                                <= ZoneAwareSelector.countInSameZone(loads, from, otherNodes)) {
+                    bestGap = gap;
+                    bestMove = new ReplicaMove(queue.before.incarnation(), from, to);
                 }
             }
         }
-        if (found != null) {
-            move(queue, found.from(), found.to());
+        if (bestMove != null) {
+            addMove(queue, bestMove.from(), bestMove.to());
         }
     }
 
-    private void move(PlannedQueue queue, NodeName from, NodeName to) {
-        QueuePlacement now = queue.after;
-        moves.add(new ReplicaMove(now.incarnation(), from, to));
-        held.merge(from, -weight(queue), Long::sum);
-        held.merge(to, now.replica(to) == null ? weight(queue) : 0, Long::sum);
-        List<Replica> replicas = new ArrayList<>(now.replicas());
-        replicas.removeIf(each -> each.node().equals(from) || each.node().equals(to));
+    private void addMove(PlannedQueue queue, NodeName from, NodeName to) {
+        QueuePlacement current = queue.after;
+        moves.add(new ReplicaMove(current.incarnation(), from, to));
+        replicaWeights.merge(from, -weight(queue), Long::sum);
+        replicaWeights.merge(to, current.replica(to) == null ? weight(queue) : 0, Long::sum);
+        List<Replica> replicas = new ArrayList<>(current.replicas());
+        replicas.removeIf(
+                replica -> replica.node().equals(from) || replica.node().equals(to));
         replicas.add(new Replica(to, 0, 0, true, true, false));
         queue.after = new QueuePlacement(
-                now.queue(),
-                now.incarnation(),
-                now.epoch(),
-                now.isLedBy(from) ? to : now.leader(),
-                now.version(),
+                current.queue(),
+                current.incarnation(),
+                current.epoch(),
+                current.isLedBy(from) ? to : current.leader(),
+                current.version(),
                 true,
-                now.lossyEpoch(),
+                current.lossyEpoch(),
                 false,
                 replicas);
     }

@@ -16,51 +16,51 @@ import java.util.Map;
  */
 public final class UnresponsiveNodeDetector {
 
-    private static final int CHECKS = 4;
+    private static final int REQUIRED_CHECKS = 4;
 
-    private final Duration silence;
+    private final Duration timeout;
     private final Map<NodeName, Suspect> suspects = new HashMap<>();
 
-    private record Suspect(long reads, int checks) {}
+    private record Suspect(long readCount, int silentChecks) {}
 
-    public UnresponsiveNodeDetector(Duration silence) {
-        this.silence = silence;
+    public UnresponsiveNodeDetector(Duration timeout) {
+        this.timeout = timeout;
     }
 
     /** After this time without an answer to Raft, a node is probed. */
-    public Duration suspicion() {
-        return silence.dividedBy(2);
+    public Duration suspicionTimeout() {
+        return timeout.dividedBy(2);
     }
 
-    public Duration interval() {
-        return suspicion().dividedBy(CHECKS);
+    public Duration checkInterval() {
+        return suspicionTimeout().dividedBy(REQUIRED_CHECKS);
     }
 
     /**
      * Returns the nodes whose queues are due to be taken over. One that stays silent is due again and again.
      *
-     * @param probed the nodes under suspicion, each with a number that changes whenever anything arrives on its link
-     * @param silent how many of the {@code voters} do not answer Raft, including those that are down
+     * @param readCounts the nodes under suspicion, each with a number that changes whenever anything arrives on its link
+     * @param unresponsiveVoters how many of the {@code voterCount} do not answer Raft, including those that are down
      */
-    public List<NodeName> check(Map<NodeName, Long> probed, int silent, int voters) {
-        if (voters - silent < Majority.of(voters)) {
+    public List<NodeName> check(Map<NodeName, Long> readCounts, int unresponsiveVoters, int voterCount) {
+        if (voterCount - unresponsiveVoters < Majority.of(voterCount)) {
             // This node may be the one that hears nothing. If it can still send, the others would commit what it
             // proposes.
             suspects.clear();
             return List.of();
         }
-        suspects.keySet().retainAll(probed.keySet());
-        List<NodeName> due = new ArrayList<>();
-        probed.forEach((node, reads) -> {
-            Suspect last = suspects.get(node);
-            int checks = last != null && last.reads == reads ? last.checks + 1 : 0;
-            if (checks == CHECKS) {
-                due.add(node);
+        suspects.keySet().retainAll(readCounts.keySet());
+        List<NodeName> unresponsiveNodes = new ArrayList<>();
+        readCounts.forEach((node, readCount) -> {
+            Suspect previous = suspects.get(node);
+            int silentChecks = previous != null && previous.readCount == readCount ? previous.silentChecks + 1 : 0;
+            if (silentChecks == REQUIRED_CHECKS) {
+                unresponsiveNodes.add(node);
                 suspects.remove(node);
             } else {
-                suspects.put(node, new Suspect(reads, checks));
+                suspects.put(node, new Suspect(readCount, silentChecks));
             }
         });
-        return due;
+        return unresponsiveNodes;
     }
 }

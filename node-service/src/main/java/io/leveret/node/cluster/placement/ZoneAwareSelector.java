@@ -16,37 +16,42 @@ final class ZoneAwareSelector {
     private ZoneAwareSelector() {}
 
     /**
-     * @param taken nodes that hold the queue in any case
+     * @param fixedNodes nodes that hold the queue in any case
      * @param preferred nodes that go before others of an equal zone, the best first
      * @return up to {@code count} further nodes
      */
-    static List<NodeName> choose(PlannedLoads loads, List<NodeName> taken, List<NodeName> preferred, int count) {
-        List<NodeName> all = new ArrayList<>(taken);
-        List<NodeName> kept = new ArrayList<>(preferred);
-        kept.removeAll(taken);
-        List<NodeName> others = new ArrayList<>(loads.holders());
-        others.removeAll(taken);
-        others.removeAll(kept);
-        others.sort(loads.byReplicas());
-        for (int left = Math.min(count, kept.size() + others.size()); left > 0; left--) {
+    static List<NodeName> choose(PlannedLoads loads, List<NodeName> fixedNodes, List<NodeName> preferred, int count) {
+        List<NodeName> selected = new ArrayList<>(fixedNodes);
+        List<NodeName> preferredCandidates = new ArrayList<>(preferred);
+        preferredCandidates.removeAll(fixedNodes);
+        List<NodeName> otherCandidates = new ArrayList<>(loads.eligibleNodes());
+        otherCandidates.removeAll(fixedNodes);
+        otherCandidates.removeAll(preferredCandidates);
+        otherCandidates.sort(loads.byReplicaCount());
+        for (int remaining = Math.min(count, preferredCandidates.size() + otherCandidates.size());
+                remaining > 0;
+                remaining--) {
             NodeName next = Stream.concat(
-                            kept.stream(), others.stream().filter(each -> kept.isEmpty() || isWorthACopy(loads, each)))
-                    .min(Comparator.comparingInt(each -> sharing(loads, each, all))) // the first among equals
+                            preferredCandidates.stream(),
+                            otherCandidates.stream()
+                                    .filter(node -> preferredCandidates.isEmpty() || mayDisplaceReplica(loads, node)))
+                    .min(Comparator.comparingInt(
+                            node -> countInSameZone(loads, node, selected))) // the first among equals
                     .orElseThrow();
-            all.add(next);
-            kept.remove(next);
-            others.remove(next);
+            selected.add(next);
+            preferredCandidates.remove(next);
+            otherCandidates.remove(next);
         }
-        return all.subList(taken.size(), all.size());
+        return selected.subList(fixedNodes.size(), selected.size());
     }
 
     /** A node that has just joined has not announced its zone yet, and a drained one is about to stop. */
-    private static boolean isWorthACopy(PlannedLoads loads, NodeName node) {
+    private static boolean mayDisplaceReplica(PlannedLoads loads, NodeName node) {
         return loads.zone(node) != null && !loads.isDraining(node);
     }
 
     /** How many of the other nodes are in the node's zone. */
-    static int sharing(PlannedLoads loads, NodeName node, Collection<NodeName> others) {
+    static int countInSameZone(PlannedLoads loads, NodeName node, Collection<NodeName> others) {
         String zone = loads.zone(node);
         int count = 0;
         if (zone != null) {

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /** Whose metadata has the same history as this node's, and whose contradicts it. Pure. One thread. */
 final class HistoryComparison {
-    private final Set<NodeName> same = new HashSet<>();
+    private final Set<NodeName> matching = new HashSet<>();
     private final Set<NodeName> contradicting = new HashSet<>();
 
     /** What follows for this node. */
@@ -24,20 +24,20 @@ final class HistoryComparison {
     }
 
     /** Begins a round of questions. A contradiction stands until its node has a new link, because a node does not unlearn. */
-    void newRound() {
-        same.clear();
+    void startRound() {
+        matching.clear();
     }
 
-    void answered(NodeName peer, AppliedEntry.Match match) {
+    void onResponse(NodeName peer, AppliedEntry.Match match) {
         if (match == AppliedEntry.Match.SAME) {
-            same.add(peer);
+            matching.add(peer);
         } else if (match == AppliedEntry.Match.CONTRADICTS) {
             contradicting.add(peer);
         }
     }
 
     /** The peer may have given up its metadata since. */
-    void linked(NodeName peer) {
+    void onLinkUp(NodeName peer) {
         contradicting.remove(peer);
     }
 
@@ -46,16 +46,17 @@ final class HistoryComparison {
     }
 
     Verdict verdict(NodeName self, Set<NodeName> voters) {
-        long against = voters.stream().filter(contradicting::contains).count();
-        long with = voters.stream()
-                .filter(each -> each.equals(self) || (same.contains(each) && !contradicting.contains(each)))
+        long contradictingCount =
+                voters.stream().filter(contradicting::contains).count();
+        long matchingCount = voters.stream()
+                .filter(node -> node.equals(self) || (matching.contains(node) && !contradicting.contains(node)))
                 .count();
-        if (against >= Majority.of(voters.size())) {
+        if (contradictingCount >= Majority.of(voters.size())) {
             return Verdict.OUTVOTED;
         }
-        if (with >= Majority.of(voters.size())) {
+        if (matchingCount >= Majority.of(voters.size())) {
             return Verdict.CONFIRMED;
         }
-        return against > 0 ? Verdict.DISPUTED : Verdict.OPEN;
+        return contradictingCount > 0 ? Verdict.DISPUTED : Verdict.OPEN;
     }
 }

@@ -25,7 +25,7 @@ public record PeerStartupReport(
     }
 
     /** In place of the answer of a node that cannot give one, such as a node of 0.3.0. */
-    public static PeerStartupReport none(String clusterId) {
+    public static PeerStartupReport placeholder(String clusterId) {
         return new PeerStartupReport(clusterId, -1, State.WAITING, ProgressMark.NONE, false, false);
     }
 }

@@ -50,50 +50,50 @@ import org.slf4j.LoggerFactory;
 public final class ProgressExchange implements PeerListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressExchange.class);
 
-    private static final long BUSY_NANOS = Duration.ofMillis(500).toNanos();
-    private static final long CALM_NANOS = Duration.ofSeconds(5).toNanos();
-    private static final long ANSWER_NANOS = Duration.ofSeconds(2).toNanos();
-    private static final int UNCONFIRMED_MAX = 64;
+    private static final long BUSY_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long IDLE_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long RESPONSE_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final int MAX_UNCONFIRMED = 64;
 
     private final RatisMetadataStore store;
     private final AppliedLog log;
     private final LongSupplier journalPosition;
-    private final Path data;
+    private final Path dataDirectory;
     private final NodeClock clock;
     private final PeerRequests requests;
-    private final boolean wasEnabled;
+    private final boolean wasEnabledAtStart;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
     private final CompletableFuture<Set<NodeName>> outvoted = new CompletableFuture<>();
     private volatile @Nullable Worker worker;
-    private volatile ProgressFile stored;
-    private volatile boolean isUrgent = true;
+    private volatile ProgressFile persisted;
+    private volatile boolean isBusy = true;
 
     private final HistoryComparison comparison = new HistoryComparison();
-    private final Map<NodeName, ProgressMark> peers;
+    private final Map<NodeName, ProgressMark> peerMarks;
     private final List<AppliedEntry> unconfirmed;
-    private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
-    private ProgressMark own;
+    private final List<CompletableFuture<Boolean>> finalRoundWaiters = new ArrayList<>();
+    private ProgressMark localMark;
     private long markedPosition;
     private long markedIndex;
     private long sampledIndex = -1;
     private long sampledAt;
-    private long roundAt;
-    private boolean isAsking;
+    private long lastRoundNanos;
+    private boolean isRoundInFlight;
 
-    private boolean isHurried;
+    private boolean isRoundRequested;
     private boolean isDisputed;
 
     /**
      * Stores the first mark of this boot.
      *
      * @param journalPosition rises when the journal has stored something
-     * @param data the data folder
+     * @param dataDirectory the data folder
      */
     public ProgressExchange(
             RatisMetadataStore store,
             LongSupplier journalPosition,
-            Path data,
+            Path dataDirectory,
             PeerTransport transport,
             SerialExecutor executor,
             NodeClock clock)
@@ -101,163 +101,167 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         this.store = store;
         this.log = new AppliedLog(store);
         this.journalPosition = journalPosition;
-        this.data = data;
+        this.dataDirectory = dataDirectory;
         this.clock = clock;
-        wasEnabled = new FeatureFile(data).read().contains(Feature.DISK_RECOVERY.flag());
-        stored = ProgressFile.read(data);
-        peers = new HashMap<>(stored.peers());
-        unconfirmed = new ArrayList<>(stored.unconfirmed());
-        own = new ProgressMark(store.boot(), 0);
-        roundAt = clock.nanoTime() - CALM_NANOS;
+        wasEnabledAtStart = new FeatureFile(dataDirectory).read().contains(Feature.DISK_RECOVERY.flag());
+        persisted = ProgressFile.read(dataDirectory);
+        peerMarks = new HashMap<>(persisted.peerMarks());
+        unconfirmed = new ArrayList<>(persisted.unconfirmed());
+        localMark = new ProgressMark(store.boot(), 0);
+        lastRoundNanos = clock.nanoTime() - IDLE_INTERVAL_NANOS;
         save();
-        requests = PeerRequests.register(transport, PeerServiceId.PROGRESS, executor, this::asked);
-        transport.listen(this);
-        MetadataListener changes = (delta, image) -> {
-            isUrgent = true;
-            ring();
+        requests = PeerRequests.register(transport, PeerServiceId.PROGRESS, executor, this::handleRequest);
+        transport.addListener(this);
+        MetadataListener listener = (delta, image) -> {
+            isBusy = true;
+            wakeWorker();
         };
-        store.addListener(changes);
+        store.addListener(listener);
     }
 
-    public void start(FaultHandler faults) {
-        worker = Worker.start("progress", this::step, faults);
+    public void start(FaultHandler faultHandler) {
+        worker = Worker.start("progress", this::step, faultHandler);
     }
 
     /** Completes when a majority has applied what this node had applied before its start. */
-    public CompletionStage<?> confirmed() {
-        inside(() -> isHurried = true);
+    public CompletionStage<?> whenConfirmed() {
+        runOnWorker(() -> isRoundRequested = true);
         return confirmed;
     }
 
     /** Completes with the nodes whose metadata contradicts this node's, if they are a majority. */
-    public CompletionStage<Set<NodeName>> outvoted() {
+    public CompletionStage<Set<NodeName>> whenOutvoted() {
         return outvoted;
     }
 
     /** The node stops. Completes within seconds, when new marks of the peers are stored. */
-    public CompletionStage<?> lastRound() {
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        inside(() -> {
-            waiting.add(done);
-            isHurried = true;
+    public CompletionStage<?> runFinalRound() {
+        CompletableFuture<Boolean> completion = new CompletableFuture<>();
+        runOnWorker(() -> {
+            finalRoundWaiters.add(completion);
+            isRoundRequested = true;
         });
-        return done;
+        return completion;
     }
 
     @Override
-    public void linkUp(PeerLink link) {
-        inside(() -> {
-            comparison.linked(link.peer());
-            isHurried = true;
+    public void onLinkUp(PeerLink link) {
+        runOnWorker(() -> {
+            comparison.onLinkUp(link.peer());
+            isRoundRequested = true;
         });
     }
 
     @Override
-    public void resumed(PeerLink link) {
-        inside(() -> isHurried = true);
+    public void onLinkResumed(PeerLink link) {
+        runOnWorker(() -> isRoundRequested = true);
     }
 
-    private void inside(Runnable task) {
+    private void runOnWorker(Runnable task) {
         tasks.add(task);
-        ring();
+        wakeWorker();
     }
 
-    private void ring() {
-        Worker running = worker;
-        if (running != null) {
-            running.ring();
+    private void wakeWorker() {
+        Worker currentWorker = worker;
+        if (currentWorker != null) {
+            currentWorker.wakeUp();
         }
     }
 
     private long step() {
         long now = clock.nanoTime();
-        sample(now);
-        for (Runnable each = tasks.poll(); each != null; each = tasks.poll()) {
-            each.run();
+        sampleAppliedEntry(now);
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            task.run();
         }
-        if (isAsking) {
-            return Worker.UNTIL_RUNG;
+        if (isRoundInFlight) {
+            return Worker.UNTIL_WOKEN;
         }
-        long wait = isHurried ? 0 : roundAt + (isUrgent ? BUSY_NANOS : CALM_NANOS) - now;
-        if (wait <= 0) {
-            roundAt = now;
-            isUrgent = false;
-            isHurried = false;
-            ask();
+        long delayNanos =
+                isRoundRequested ? 0 : lastRoundNanos + (isBusy ? BUSY_INTERVAL_NANOS : IDLE_INTERVAL_NANOS) - now;
+        if (delayNanos <= 0) {
+            lastRoundNanos = now;
+            isBusy = false;
+            isRoundRequested = false;
+            startRound();
         }
-        return wait;
+        return delayNanos;
     }
 
     /**
      * Notes the last applied entry. A node can get another history only after a pause, so of entries that follow each other
      * closely the last one is enough.
      */
-    private void sample(long now) {
-        long index = store.applied().index();
+    private void sampleAppliedEntry(long now) {
+        long index = store.lastApplied().index();
         if (index == sampledIndex) {
             return;
         }
-        AppliedEntry entry = log.at(index);
-        boolean isClose = sampledIndex >= 0 && now - sampledAt < BUSY_NANOS;
+        AppliedEntry entry = log.entryAt(index);
+        boolean isSameBurst = sampledIndex >= 0 && now - sampledAt < BUSY_INTERVAL_NANOS;
         if (entry != null && !unconfirmed.contains(entry)) {
-            int last = unconfirmed.size() - 1;
-            if (last == UNCONFIRMED_MAX
-                    || (isClose && last > 0 && unconfirmed.get(last).index() == sampledIndex)) {
-                unconfirmed.remove(last);
+            int lastIndex = unconfirmed.size() - 1;
+            if (lastIndex == MAX_UNCONFIRMED
+                    || (isSameBurst
+                            && lastIndex > 0
+                            && unconfirmed.get(lastIndex).index() == sampledIndex)) {
+                unconfirmed.remove(lastIndex);
             }
             unconfirmed.add(entry);
         }
         sampledIndex = index;
         sampledAt = now;
-        isUrgent = true;
+        isBusy = true;
     }
 
-    private void ask() {
+    private void startRound() {
         // A forced start begins a new history.
-        unconfirmed.removeIf(each -> each.generation() != log.generation());
+        unconfirmed.removeIf(entry -> entry.generation() != log.generation());
         List<AppliedEntry> entries = List.copyOf(unconfirmed);
-        List<CompletableFuture<Boolean>> served = List.copyOf(waiting);
-        waiting.clear();
+        List<CompletableFuture<Boolean>> waiters = List.copyOf(finalRoundWaiters);
+        finalRoundWaiters.clear();
         ClusterImage image = store.cluster();
-        Set<NodeName> others = new HashSet<>(store.voters());
-        others.addAll(image.addresses().keySet());
-        others.remove(store.localNode());
-        boolean isEnabled = wasEnabled || new FeatureFlags(image).isEnabled(Feature.DISK_RECOVERY);
-        if (!isEnabled || others.isEmpty()) {
+        Set<NodeName> peerNodes = new HashSet<>(store.voters());
+        peerNodes.addAll(image.addresses().keySet());
+        peerNodes.remove(store.localNode());
+        boolean isEnabled = wasEnabledAtStart || new FeatureFlags(image).isEnabled(Feature.DISK_RECOVERY);
+        if (!isEnabled || peerNodes.isEmpty()) {
             // Without a log the voters are not known yet.
-            ended(
+            finishRound(
                     entries,
-                    served,
+                    waiters,
                     !isEnabled || !store.voters().isEmpty()
                             ? HistoryComparison.Verdict.CONFIRMED
                             : HistoryComparison.Verdict.OPEN);
             return;
         }
-        RecordWriter question = new RecordWriter();
-        question.putFlag(!served.isEmpty());
-        ProgressFile.write(question, entries);
-        isAsking = true;
-        comparison.newRound();
-        CompletableFuture.allOf(others.stream()
-                        .map(each -> requests.ask(each, ByteBuffer.wrap(question.toByteArray()), ANSWER_NANOS)
-                                .thenAccept(answer -> inside(() -> answered(each, answer)))
+        RecordWriter request = new RecordWriter();
+        request.putFlag(!waiters.isEmpty());
+        ProgressFile.write(request, entries);
+        isRoundInFlight = true;
+        comparison.startRound();
+        CompletableFuture.allOf(peerNodes.stream()
+                        .map(node -> requests.request(
+                                        node, ByteBuffer.wrap(request.toByteArray()), RESPONSE_TIMEOUT_NANOS)
+                                .thenAccept(response -> runOnWorker(() -> onResponse(node, response)))
                                 .toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
-                .thenRun(() ->
-                        inside(() -> ended(entries, served, comparison.verdict(store.localNode(), store.voters()))));
+                .thenRun(() -> runOnWorker(
+                        () -> finishRound(entries, waiters, comparison.verdict(store.localNode(), store.voters()))));
     }
 
-    private void answered(NodeName peer, PeerResponse answer) {
-        if (answer instanceof PeerResponse.Success answered) {
-            RecordReader in = reader(answered.payload());
-            peers.put(peer, ProgressMark.read(in));
-            comparison.answered(peer, in.getConstant(AppliedEntry.Match.values()));
+    private void onResponse(NodeName peer, PeerResponse response) {
+        if (response instanceof PeerResponse.Success success) {
+            RecordReader in = toReader(success.payload());
+            peerMarks.put(peer, ProgressMark.read(in));
+            comparison.onResponse(peer, in.getEnum(AppliedEntry.Match.values()));
         }
     }
 
-    private void ended(
-            List<AppliedEntry> entries, List<CompletableFuture<Boolean>> served, HistoryComparison.Verdict verdict) {
-        isAsking = false;
+    private void finishRound(
+            List<AppliedEntry> entries, List<CompletableFuture<Boolean>> waiters, HistoryComparison.Verdict verdict) {
+        isRoundInFlight = false;
         if (verdict == HistoryComparison.Verdict.CONFIRMED) {
             // The last one stays: the majority of today may be gone tomorrow.
             unconfirmed.removeAll(entries.subList(0, Math.max(0, entries.size() - 1)));
@@ -265,7 +269,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         } else if (verdict == HistoryComparison.Verdict.OUTVOTED) {
             outvoted.complete(comparison.contradicting());
         } else {
-            isUrgent = true;
+            isBusy = true;
         }
         if (verdict != HistoryComparison.Verdict.OPEN
                 && isDisputed != (verdict != HistoryComparison.Verdict.CONFIRMED)) {
@@ -280,45 +284,46 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
             }
         }
         if (store.hasMajority()) {
-            peers.keySet()
-                    .removeIf(each ->
-                            !store.cluster().isMember(each) && !store.voters().contains(each));
+            peerMarks
+                    .keySet()
+                    .removeIf(node ->
+                            !store.cluster().isMember(node) && !store.voters().contains(node));
         }
         // A node that is alone has nobody to compare with.
-        if (!peers.isEmpty()) {
+        if (!peerMarks.isEmpty()) {
             trySave();
         }
-        served.forEach(each -> each.complete(true));
+        waiters.forEach(future -> future.complete(true));
     }
 
-    private CompletionStage<ByteBuffer> asked(NodeName peer, ByteBuffer question) {
-        RecordReader in = reader(question);
+    private CompletionStage<ByteBuffer> handleRequest(NodeName peer, ByteBuffer request) {
+        RecordReader in = toReader(request);
         // The peer stops. A new mark tells each snapshot that was taken before.
-        boolean isLast = in.getFlag();
-        List<AppliedEntry> theirs = ProgressFile.entries(in);
-        CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
-        inside(() -> {
-            AppliedEntry.Match match = log.compare(theirs);
+        boolean isPeerStopping = in.getFlag();
+        List<AppliedEntry> peerEntries = ProgressFile.readEntries(in);
+        CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
+        runOnWorker(() -> {
+            AppliedEntry.Match match = log.compare(peerEntries);
             if (match == AppliedEntry.Match.CONTRADICTS
                     && !comparison.contradicting().contains(peer)) {
-                comparison.answered(peer, match);
-                isHurried = true;
+                comparison.onResponse(peer, match);
+                isRoundRequested = true;
             }
-            if (isLast || markedPosition != journalPosition.getAsLong() || markedIndex != sampledIndex) {
+            if (isPeerStopping || markedPosition != journalPosition.getAsLong() || markedIndex != sampledIndex) {
                 markedPosition = journalPosition.getAsLong();
                 markedIndex = sampledIndex;
-                own = new ProgressMark(own.boot(), own.count() + 1);
+                localMark = new ProgressMark(localMark.boot(), localMark.count() + 1);
                 trySave();
             }
             RecordWriter out = new RecordWriter();
-            stored.own().write(out);
+            persisted.localMark().write(out);
             out.putByte(match.ordinal());
-            answer.complete(ByteBuffer.wrap(out.toByteArray()));
+            response.complete(ByteBuffer.wrap(out.toByteArray()));
         });
-        return answer;
+        return response;
     }
 
-    private static RecordReader reader(ByteBuffer payload) {
+    private static RecordReader toReader(ByteBuffer payload) {
         byte[] bytes = new byte[payload.remaining()];
         payload.get(bytes);
         return new RecordReader(bytes);
@@ -333,18 +338,18 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     }
 
     private void save() throws IOException {
-        ProgressFile now = new ProgressFile(own, Map.copyOf(peers), List.copyOf(unconfirmed));
-        if (!now.equals(stored)) {
-            now.write(data);
-            stored = now;
+        ProgressFile current = new ProgressFile(localMark, Map.copyOf(peerMarks), List.copyOf(unconfirmed));
+        if (!current.equals(persisted)) {
+            current.write(dataDirectory);
+            persisted = current;
         }
     }
 
     @Override
     public void close() {
-        Worker running = worker;
-        if (running != null) {
-            running.close();
+        Worker currentWorker = worker;
+        if (currentWorker != null) {
+            currentWorker.close();
         }
     }
 }

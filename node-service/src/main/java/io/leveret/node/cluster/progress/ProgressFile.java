@@ -22,27 +22,31 @@ import org.slf4j.LoggerFactory;
  *
  * @param unconfirmed entries of the metadata log that this node has applied, and has not yet compared with a majority
  */
-public record ProgressFile(ProgressMark own, Map<NodeName, ProgressMark> peers, List<AppliedEntry> unconfirmed) {
+public record ProgressFile(
+        ProgressMark localMark, Map<NodeName, ProgressMark> peerMarks, List<AppliedEntry> unconfirmed) {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressFile.class);
 
     private static final int VERSION = 1;
     private static final ProgressFile NONE = new ProgressFile(ProgressMark.NONE, Map.of(), List.of());
 
-    private static AtomicFile file(Path data) {
-        return new AtomicFile(MetadataDirectory.in(data).resolve("progress"));
+    private static AtomicFile file(Path dataDirectory) {
+        return new AtomicFile(MetadataDirectory.resolve(dataDirectory).resolve("progress"));
     }
 
     /** A damaged file counts as missing. That is safe: the peers then take the folder for one that was set back. */
-    public static ProgressFile read(Path data) throws IOException {
+    public static ProgressFile read(Path dataDirectory) throws IOException {
         try {
-            return file(data)
+            return file(dataDirectory)
                     .read()
-                    .map(RecordReader::ofSealed)
+                    .map(RecordReader::ofChecksummed)
                     .map(ProgressFile::decode)
                     .orElse(NONE);
         } catch (CodecException e) {
-            FormatVersionCheck.refuseIfUnknown(file(data), e);
-            LOG.warn("ignoring the corrupt file 'progress' in {}: {}", MetadataDirectory.in(data), e.getMessage());
+            FormatVersionCheck.throwIfUnknownFormat(file(dataDirectory), e);
+            LOG.warn(
+                    "ignoring the corrupt file 'progress' in {}: {}",
+                    MetadataDirectory.resolve(dataDirectory),
+                    e.getMessage());
             return NONE;
         }
     }
@@ -52,42 +56,42 @@ public record ProgressFile(ProgressMark own, Map<NodeName, ProgressMark> peers, 
         if (version != VERSION) {
             throw CodecException.unknown("version", version);
         }
-        ProgressMark own = ProgressMark.read(in);
-        Map<NodeName, ProgressMark> peers = new HashMap<>();
-        for (int left = in.getCount(); left > 0; left--) {
-            peers.put(new NodeName(in.getText()), ProgressMark.read(in));
+        ProgressMark localMark = ProgressMark.read(in);
+        Map<NodeName, ProgressMark> peerMarks = new HashMap<>();
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
+            peerMarks.put(new NodeName(in.getText()), ProgressMark.read(in));
         }
-        return new ProgressFile(own, Map.copyOf(peers), entries(in));
+        return new ProgressFile(localMark, Map.copyOf(peerMarks), readEntries(in));
     }
 
-    static List<AppliedEntry> entries(RecordReader in) {
+    static List<AppliedEntry> readEntries(RecordReader in) {
         List<AppliedEntry> entries = new ArrayList<>();
-        for (int left = in.getCount(); left > 0; left--) {
+        for (int remaining = in.getCount(); remaining > 0; remaining--) {
             entries.add(AppliedEntry.read(in));
         }
         return List.copyOf(entries);
     }
 
     static void write(RecordWriter out, List<AppliedEntry> entries) {
-        out.putVar(entries.size());
-        entries.forEach(each -> each.write(out));
+        out.putVarint(entries.size());
+        entries.forEach(entry -> entry.write(out));
     }
 
-    void write(Path data) throws IOException {
+    void write(Path dataDirectory) throws IOException {
         RecordWriter out = new RecordWriter();
         out.putByte(VERSION);
-        own.write(out);
-        out.putVar(peers.size());
-        peers.forEach((name, mark) -> {
+        localMark.write(out);
+        out.putVarint(peerMarks.size());
+        peerMarks.forEach((name, mark) -> {
             out.putText(name.value());
             mark.write(out);
         });
         write(out, unconfirmed);
-        file(data).write(out.sealed());
+        file(dataDirectory).write(out.finishWithChecksum());
     }
 
     /** The mark of a folder that was last used in this boot. Release 0.3.0 raises the boot and leaves this file alone. */
-    public ProgressMark ownIn(long boot) {
-        return own.boot() == boot ? own : new ProgressMark(boot, 0);
+    public ProgressMark localMarkForBoot(long boot) {
+        return localMark.boot() == boot ? localMark : new ProgressMark(boot, 0);
     }
 }

@@ -14,12 +14,12 @@ public record ProgressMark(long boot, long count) implements Comparable<Progress
     public static final ProgressMark NONE = new ProgressMark(0, 0);
 
     static ProgressMark read(RecordReader in) {
-        return new ProgressMark(in.getVar(), in.getVar());
+        return new ProgressMark(in.getVarint(), in.getVarint());
     }
 
     void write(RecordWriter out) {
-        out.putVar(boot);
-        out.putVar(count);
+        out.putVarint(boot);
+        out.putVarint(count);
     }
 
     @Override

@@ -19,7 +19,7 @@ public final class AppliedLog {
     }
 
     /** The entry at a point that this node has applied; null if the log does not reach back so far. */
-    public @Nullable AppliedEntry at(long index) {
+    public @Nullable AppliedEntry entryAt(long index) {
         RaftServer.Division division = store.raft().division();
         try {
             LogEntryProto entry =
@@ -42,24 +42,25 @@ public final class AppliedLog {
         return store.formation().generation();
     }
 
-    public AppliedEntry.Match compare(List<AppliedEntry> theirs) {
+    public AppliedEntry.Match compare(List<AppliedEntry> peerEntries) {
         RaftServer.Division division = store.raft().division();
         // Unlike the store, Ratis counts entries without commands, at which a snapshot may end.
-        TermIndex own = division == null ? null : division.getStateMachine().getLastAppliedTermIndex();
-        if (own == null) {
+        TermIndex lastApplied =
+                division == null ? null : division.getStateMachine().getLastAppliedTermIndex();
+        if (lastApplied == null) {
             return AppliedEntry.Match.UNKNOWN;
         }
         AppliedEntry.Match match = AppliedEntry.Match.SAME;
-        for (AppliedEntry each : theirs) {
-            if (each.generation() != generation()) {
+        for (AppliedEntry entry : peerEntries) {
+            if (entry.generation() != generation()) {
                 return AppliedEntry.Match.UNKNOWN;
             }
-            boolean isAhead = each.index() > own.getIndex();
-            AppliedEntry here = isAhead ? null : at(each.index());
+            boolean isAhead = entry.index() > lastApplied.getIndex();
+            AppliedEntry localEntry = isAhead ? null : entryAt(entry.index());
             // The terms in one log never fall.
             if (isAhead
-                    ? each.term() < own.getTerm()
-                    : each.term() > own.getTerm() || (here != null && !here.equals(each))) {
+                    ? entry.term() < lastApplied.getTerm()
+                    : entry.term() > lastApplied.getTerm() || (localEntry != null && !localEntry.equals(entry))) {
                 return AppliedEntry.Match.CONTRADICTS;
             }
             match = isAhead ? AppliedEntry.Match.UNKNOWN : match;

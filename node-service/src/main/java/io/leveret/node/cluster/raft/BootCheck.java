@@ -21,23 +21,23 @@ public final class BootCheck {
      *
      * @param hadLog whether the data folder belonged to this cluster before this start
      */
-    static void whenCaughtUp(MetadataSettings settings, NodeIdentity identity, ClusterImage image, boolean hadLog)
+    static void verifyBoot(MetadataSettings settings, NodeIdentity identity, ClusterImage image, boolean hadLog)
             throws IOException {
-        ClusterNode known = image.node(settings.files()
-                .newName()
+        ClusterNode recorded = image.node(settings.files()
+                .readRenameRequest()
                 .map(MemberFiles.RenameRequest::from)
                 .filter(image::isMember)
                 .orElse(settings.node()));
-        if (known == null || known.boot() < identity.boot()) {
+        if (recorded == null || recorded.boot() < identity.boot()) {
             return;
         }
-        boolean isReturn = hadLog || known.storeId().equals(identity.storeId());
-        if (isReturn) {
-            settings.files().noteOutdated();
+        boolean isStaleDirectory = hadLog || recorded.storeId().equals(identity.storeId());
+        if (isStaleDirectory) {
+            settings.files().markOutdated();
         }
-        identity.raisedAbove(known.boot());
+        identity.raiseBootAbove(recorded.boot());
         throw new BootTooLowException(
-                isReturn
+                isStaleDirectory
                         ? settings.node() + " has a stale data directory: the node has run without it since."
                                 + " The volume was unmounted, or restored from an old copy"
                         : "this node has a new data directory and its clock is behind, so its boot number was too low");

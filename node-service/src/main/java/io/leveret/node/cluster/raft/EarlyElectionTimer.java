@@ -11,33 +11,33 @@ import org.jspecify.annotations.Nullable;
  */
 final class EarlyElectionTimer {
     /** An election takes less on a quiet machine. */
-    private static final long APART_NANOS = Duration.ofMillis(300).toNanos();
+    private static final long STAGGER_NANOS = Duration.ofMillis(300).toNanos();
 
-    private @Nullable NodeName ended;
-    private long endedAt;
+    private @Nullable NodeName exitedNode;
+    private long exitedAt;
 
-    void ended(NodeName node, long now) {
-        ended = node;
-        endedAt = now;
+    void onProcessExited(NodeName node, long now) {
+        exitedNode = node;
+        exitedAt = now;
     }
 
     boolean isPending() {
-        return ended != null;
+        return exitedNode != null;
     }
 
     /** @param leader the Raft leader as this node knows it; null: there is an election already */
-    boolean isDue(long now, NodeName self, @Nullable NodeName leader, Set<NodeName> voters) {
-        NodeName last = ended;
-        if (last == null) {
+    boolean checkDue(long now, NodeName self, @Nullable NodeName leader, Set<NodeName> voters) {
+        NodeName exited = exitedNode;
+        if (exited == null) {
             return false;
         }
-        if (!last.equals(leader)) {
-            ended = null;
+        if (!exited.equals(leader)) {
+            exitedNode = null;
             return false;
         }
-        long before = voters.stream()
-                .filter(each -> each.compareTo(self) < 0 && !each.equals(last))
+        long votersAhead = voters.stream()
+                .filter(node -> node.compareTo(self) < 0 && !node.equals(exited))
                 .count();
-        return now - endedAt >= before * APART_NANOS;
+        return now - exitedAt >= votersAhead * STAGGER_NANOS;
     }
 }

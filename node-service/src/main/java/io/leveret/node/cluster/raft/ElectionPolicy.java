@@ -25,71 +25,76 @@ final class ElectionPolicy {
 
     private volatile RaftServer.@Nullable Division division;
     private volatile boolean isLearner;
-    private volatile boolean isStanding = true;
+    private volatile boolean isElectionEnabled = true;
 
-    /** @param started this node's part of the group; null while it has none */
-    void begin(RaftServer.@Nullable Division started) {
-        division = started;
-        review();
-        if (started != null) {
-            synchronized (started) {
-                if (started.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
-                    RatisInternals.startAsFollower(started);
+    /** @param newDivision this node's part of the group; null while it has none */
+    void start(RaftServer.@Nullable Division newDivision) {
+        division = newDivision;
+        updateEligibility();
+        if (newDivision != null) {
+            synchronized (newDivision) {
+                if (newDivision.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
+                    RatisInternals.startAsFollower(newDivision);
                 }
             }
         }
     }
 
     /** A learner does not stand, although the older part of its log may have its name as that of a voter. */
-    void learner(boolean isLearnerNow) {
-        isLearner = isLearnerNow;
-        review();
+    void setLearner(boolean learner) {
+        isLearner = learner;
+        updateEligibility();
     }
 
     /** The voters may have changed. */
-    void review() {
-        RaftServer.Division own = division;
-        if (own == null || isStanding == mayStand(own)) {
+    void updateEligibility() {
+        RaftServer.Division localDivision = division;
+        if (localDivision == null || isElectionEnabled == isEligible(localDivision)) {
             return;
         }
         // Ratis changes its role under this lock.
-        synchronized (own) {
-            isStanding = mayStand(own);
-            RatisInternals.pauseElections(own, !isStanding);
-            if (isStanding && own.getInfo().isCandidate() && own.getInfo().isAlive()) {
-                RatisInternals.becomeFollower(own);
+        synchronized (localDivision) {
+            isElectionEnabled = isEligible(localDivision);
+            RatisInternals.pauseElections(localDivision, !isElectionEnabled);
+            if (isElectionEnabled
+                    && localDivision.getInfo().isCandidate()
+                    && localDivision.getInfo().isAlive()) {
+                RatisInternals.becomeFollower(localDivision);
             }
         }
     }
 
-    private boolean mayStand(RaftServer.Division own) {
+    private boolean isEligible(RaftServer.Division localDivision) {
         return !isLearner
-                && own.getRaftConf().getCurrentPeers().stream()
-                        .anyMatch(each -> each.getId().equals(own.getId()));
+                && localDivision.getRaftConf().getCurrentPeers().stream()
+                        .anyMatch(each -> each.getId().equals(localDivision.getId()));
     }
 
     /**
      * Stands for election now, and not only when the leader has been silent for a while. Ratis has this for a leader that
      * hands over to this node.
      */
-    void standNow() {
-        RaftServer.Division own = division;
-        RaftPeerId leader = own == null ? null : own.getInfo().getLeaderId();
-        TermIndex last = own == null ? null : own.getRaftLog().getLastEntryTermIndex();
-        if (own == null || leader == null || last == null || !isStanding) {
+    void startElectionNow() {
+        RaftServer.Division localDivision = division;
+        RaftPeerId leader =
+                localDivision == null ? null : localDivision.getInfo().getLeaderId();
+        TermIndex lastEntry =
+                localDivision == null ? null : localDivision.getRaftLog().getLastEntryTermIndex();
+        if (localDivision == null || leader == null || lastEntry == null || !isElectionEnabled) {
             return;
         }
-        RaftRpcRequestProto asLeader = RaftRpcRequestProto.newBuilder()
+        RaftRpcRequestProto requestFromLeader = RaftRpcRequestProto.newBuilder()
                 .setRequestorId(leader.toByteString())
-                .setReplyId(own.getId().toByteString())
+                .setReplyId(localDivision.getId().toByteString())
                 .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                        .setId(own.getMemberId().getGroupId().toByteString()))
+                        .setId(localDivision.getMemberId().getGroupId().toByteString()))
                 .build();
         try {
-            boolean isAccepted = own.getRaftServer()
+            boolean isAccepted = localDivision
+                    .getRaftServer()
                     .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                            .setServerRequest(asLeader)
-                            .setLeaderLastEntry(last.toProto())
+                            .setServerRequest(requestFromLeader)
+                            .setLeaderLastEntry(lastEntry.toProto())
                             .build())
                     .getServerReply()
                     .getSuccess();

@@ -14,108 +14,108 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts an election as soon as the Raft leader has ended, or has been silent for the election timeout. {@link EarlyElectionTimer}
- * orders the voters in the first case. Steps run on the worker of the store, {@link #processEnded} on any thread.
+ * orders the voters in the first case. Steps run on the worker of the store, {@link #onProcessExited} on any thread.
  */
 final class ElectionTrigger implements AutoCloseable {
 
     /** After a pause of all nodes, the leader's heartbeat arrives within this time. Also the pause between two pre-votes. */
-    private static final long AGAIN_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
     /** Two voters that ask at the same moment reset each other's timer, and neither stands. */
-    private static final long APART_NANOS = Duration.ofMillis(30).toNanos();
+    private static final long STAGGER_NANOS = Duration.ofMillis(30).toNanos();
 
     private final LocalRaftServer raft;
     private final Duration timeout;
-    private final Runnable wake;
+    private final Runnable wakeWorker;
     private final NodeName self;
-    private final Queue<NodeName> ended = new ConcurrentLinkedQueue<>();
-    private final EarlyElectionTimer election = new EarlyElectionTimer();
+    private final Queue<NodeName> exitedNodes = new ConcurrentLinkedQueue<>();
+    private final EarlyElectionTimer earlyElection = new EarlyElectionTimer();
     private final PreVoteRequester preVotes = new PreVoteRequester();
-    private volatile boolean isSilenceWatched;
-    private @Nullable PreVoteState silence;
+    private volatile boolean isSilenceDetectionEnabled;
+    private @Nullable PreVoteState preVoteState;
     /** The leader cannot have been silent for the timeout before this time. */
-    private long nextCheck;
+    private long nextCheckAt;
 
     /** One silence of one leader. */
     private static final class PreVoteState {
         final RaftPeerId leader;
-        final Set<RaftPeerId> granted = ConcurrentHashMap.newKeySet();
+        final Set<RaftPeerId> grantedVoters = ConcurrentHashMap.newKeySet();
         CompletableFuture<Boolean> round = CompletableFuture.completedFuture(false);
-        long nextRound;
+        long nextRoundAt;
 
-        PreVoteState(RaftPeerId leader, long firstRound) {
+        PreVoteState(RaftPeerId leader, long firstRoundAt) {
             this.leader = leader;
-            this.nextRound = firstRound;
+            this.nextRoundAt = firstRoundAt;
         }
     }
 
-    ElectionTrigger(LocalRaftServer raft, MetadataSettings settings, Runnable wake, long now) {
-        this.nextCheck = now;
+    ElectionTrigger(LocalRaftServer raft, MetadataSettings settings, Runnable wakeWorker, long now) {
+        this.nextCheckAt = now;
         this.raft = raft;
-        this.timeout = settings.electionMin();
+        this.timeout = settings.minElectionTimeout();
         this.self = settings.node();
-        this.wake = wake;
+        this.wakeWorker = wakeWorker;
     }
 
     /** Without this, a silent leader is left to the timer of Ratis. */
-    void watchSilence() {
-        isSilenceWatched = true;
+    void enableSilenceDetection() {
+        isSilenceDetectionEnabled = true;
     }
 
-    void processEnded(NodeName node) {
-        ended.add(node);
-        wake.run();
+    void onProcessExited(NodeName node) {
+        exitedNodes.add(node);
+        wakeWorker.run();
     }
 
     /** @return nanoseconds until the next step may have work */
     long step(long now, Supplier<Set<NodeName>> voters) {
-        for (NodeName each = ended.poll(); each != null; each = ended.poll()) {
-            election.ended(each, now);
+        for (NodeName node = exitedNodes.poll(); node != null; node = exitedNodes.poll()) {
+            earlyElection.onProcessExited(node, now);
         }
         RaftPeerId leader = raft.leader();
-        long wait = isSilenceWatched ? checkSilence(leader, now) : Long.MAX_VALUE;
-        NodeName name = leader == null ? null : new NodeName(leader.toString());
-        if (election.isPending() && election.isDue(now, self, name, voters.get())) {
-            raft.candidacy().standNow();
+        long delayNanos = isSilenceDetectionEnabled ? checkSilence(leader, now) : Long.MAX_VALUE;
+        NodeName leaderName = leader == null ? null : new NodeName(leader.toString());
+        if (earlyElection.isPending() && earlyElection.checkDue(now, self, leaderName, voters.get())) {
+            raft.electionPolicy().startElectionNow();
         }
-        return election.isPending() ? Math.min(AGAIN_NANOS, wait) : wait;
+        return earlyElection.isPending() ? Math.min(RETRY_NANOS, delayNanos) : delayNanos;
     }
 
     private long checkSilence(@Nullable RaftPeerId leader, long now) {
-        if (nextCheck - now > 0) {
-            return nextCheck - now;
+        if (nextCheckAt - now > 0) {
+            return nextCheckAt - now;
         }
-        RaftServer.Division own = raft.division();
-        long left = own == null
+        RaftServer.Division localDivision = raft.division();
+        long remainingNanos = localDivision == null
                 ? timeout.toNanos()
-                : timeout.minus(PreVoteRequester.silence(own)).toNanos();
-        if (own == null || leader == null || left > 0) {
-            return checkIn(left, now);
+                : timeout.minus(PreVoteRequester.leaderSilence(localDivision)).toNanos();
+        if (localDivision == null || leader == null || remainingNanos > 0) {
+            return resetAndScheduleCheck(remainingNanos, now);
         }
-        PreVoteState current = silence;
+        PreVoteState current = preVoteState;
         if (current == null || !current.leader.equals(leader)) {
-            long before = raft.members().stream()
+            long votersAhead = raft.currentVoters().stream()
                     .filter(each -> each.getId().toString().compareTo(self.value()) < 0)
                     .count();
-            current = new PreVoteState(leader, now + AGAIN_NANOS + before * APART_NANOS);
-            silence = current;
+            current = new PreVoteState(leader, now + RETRY_NANOS + votersAhead * STAGGER_NANOS);
+            preVoteState = current;
         }
         if (current.round.getNow(false)) {
-            raft.candidacy().standNow();
-            return checkIn(timeout.toNanos(), now);
+            raft.electionPolicy().startElectionNow();
+            return resetAndScheduleCheck(timeout.toNanos(), now);
         }
-        if (current.round.isDone() && now - current.nextRound >= 0) {
-            current.nextRound = now + AGAIN_NANOS;
-            current.round = preVotes.ask(own, leader, current.granted);
-            current.round.thenRun(wake);
+        if (current.round.isDone() && now - current.nextRoundAt >= 0) {
+            current.nextRoundAt = now + RETRY_NANOS;
+            current.round = preVotes.requestPreVotes(localDivision, leader, current.grantedVoters);
+            current.round.thenRun(wakeWorker);
         }
-        return current.nextRound - now > 0 ? current.nextRound - now : AGAIN_NANOS;
+        return current.nextRoundAt - now > 0 ? current.nextRoundAt - now : RETRY_NANOS;
     }
 
-    private long checkIn(long nanos, long now) {
-        silence = null;
-        nextCheck = now + Math.max(APART_NANOS, nanos);
-        return nextCheck - now;
+    private long resetAndScheduleCheck(long nanos, long now) {
+        preVoteState = null;
+        nextCheckAt = now + Math.max(STAGGER_NANOS, nanos);
+        return nextCheckAt - now;
     }
 
     @Override

@@ -20,82 +20,83 @@ import org.jspecify.annotations.Nullable;
  */
 final class FollowerCommitAdvancer {
     /** A node that has not got the entry by then asks the Raft leader. */
-    private static final long PATIENCE_NANOS = Duration.ofMillis(50).toNanos();
+    private static final long FALLBACK_DELAY_NANOS = Duration.ofMillis(50).toNanos();
 
-    private record Waiter(LogPosition point, long deadline, CompletableFuture<@Nullable Void> answer) {}
+    private record Waiter(LogPosition position, long deadline, CompletableFuture<@Nullable Void> future) {}
 
-    private final Queue<Waiter> waiting = new ConcurrentLinkedQueue<>();
-    private final Runnable wake;
-    private volatile LogPosition applied = new LogPosition(0, 0, -1);
+    private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
+    private final Runnable wakeWorker;
+    private volatile LogPosition lastApplied = new LogPosition(0, 0, -1);
     private volatile boolean isClosed;
 
-    /** @param wake asks for a step */
-    FollowerCommitAdvancer(Runnable wake) {
-        this.wake = wake;
+    /** @param wakeWorker asks for a step */
+    FollowerCommitAdvancer(Runnable wakeWorker) {
+        this.wakeWorker = wakeWorker;
     }
 
     /** The last entry that this node has applied. */
     LogPosition applied() {
-        return applied;
+        return lastApplied;
     }
 
     /** This node has applied an entry, and its listeners know it. */
-    void applied(LogPosition point) {
-        applied = point;
-        answerReached();
+    void applied(LogPosition position) {
+        lastApplied = position;
+        completeAppliedWaiters();
     }
 
     /** Completes when this node has applied the entry. Fails as an up-to-date read does. */
-    CompletableFuture<@Nullable Void> reach(LogPosition point, long now) {
-        Waiter waiter = new Waiter(point, now + PATIENCE_NANOS, new CompletableFuture<>());
-        waiting.add(waiter);
-        answerReached();
-        written();
+    CompletableFuture<@Nullable Void> whenApplied(LogPosition position, long now) {
+        Waiter waiter = new Waiter(position, now + FALLBACK_DELAY_NANOS, new CompletableFuture<>());
+        waiters.add(waiter);
+        completeAppliedWaiters();
+        onLogWritten();
         if (isClosed) {
             close();
         }
-        return waiter.answer();
+        return waiter.future();
     }
 
-    private void answerReached() {
-        LogPosition here = applied;
-        for (Waiter each : waiting) {
-            if (each.point().generation() == here.generation()
-                    && each.point().index() <= here.index()
-                    && waiting.remove(each)) {
-                each.answer().complete(null);
+    private void completeAppliedWaiters() {
+        LogPosition current = lastApplied;
+        for (Waiter waiter : waiters) {
+            if (waiter.position().generation() == current.generation()
+                    && waiter.position().index() <= current.index()
+                    && waiters.remove(waiter)) {
+                waiter.future().complete(null);
             }
         }
     }
 
     /** More of the log may be on disk. */
-    void written() {
-        if (!waiting.isEmpty()) {
-            wake.run();
+    void onLogWritten() {
+        if (!waiters.isEmpty()) {
+            wakeWorker.run();
         }
     }
 
     /** @return nanoseconds until the next step may have work, or null when nobody waits */
     @Nullable
-    Long step(RaftServer.@Nullable Division division, int generation, BarrierReads reads, long now) {
-        for (Waiter each : waiting) {
-            if (division != null && each.point().generation() == generation) {
+    Long step(RaftServer.@Nullable Division division, int generation, BarrierReads barrierReads, long now) {
+        for (Waiter waiter : waiters) {
+            if (division != null && waiter.position().generation() == generation) {
                 commit(
                         division,
-                        TermIndex.valueOf(each.point().term(), each.point().index()));
+                        TermIndex.valueOf(
+                                waiter.position().term(), waiter.position().index()));
             }
-            if (each.deadline() - now <= 0 && waiting.remove(each)) {
-                reads.ask(each.answer(), now);
+            if (waiter.deadline() - now <= 0 && waiters.remove(waiter)) {
+                barrierReads.request(waiter.future(), now);
             }
         }
-        return waiting.isEmpty() ? null : PATIENCE_NANOS;
+        return waiters.isEmpty() ? null : FALLBACK_DELAY_NANOS;
     }
 
     /** Fails all that wait, now or later. */
     void close() {
         isClosed = true;
-        for (Waiter each = waiting.poll(); each != null; each = waiting.poll()) {
-            each.answer().completeExceptionally(new DefinitionsUnavailableException("this node is stopping"));
+        for (Waiter waiter = waiters.poll(); waiter != null; waiter = waiters.poll()) {
+            waiter.future().completeExceptionally(new DefinitionsUnavailableException("this node is stopping"));
         }
     }
 
@@ -112,7 +113,7 @@ final class FollowerCommitAdvancer {
                     && log.isOpened()
                     && log.contains(entry)
                     && log.updateCommitIndex(entry.getIndex(), entry.getTerm(), false)) {
-                RatisInternals.wakeApplyingThread(division);
+                RatisInternals.wakeApplyThread(division);
             }
         }
     }

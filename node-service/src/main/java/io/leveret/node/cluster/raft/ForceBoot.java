@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets one surviving node continue without a majority. Commands that only other nodes had are lost. So the cluster gets
  * a new generation, which is part of all new ids and of the name of the Raft group. The other nodes return by
- * {@link #returnTo}. This works on the files of a closed store:
+ * {@link #prepareRejoin}. This works on the files of a closed store:
  *
  * <pre>
  * generation raised -> a log that was given up is taken back -> its voters: this node alone -> renamed to the new group
@@ -43,32 +43,32 @@ import org.slf4j.LoggerFactory;
 public final class ForceBoot {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBoot.class);
 
-    private static final String IMAGES = "forced-with";
+    private static final String SAVED_IMAGES_DIRECTORY = "forced-with";
 
     private ForceBoot() {}
 
     /**
      * Prepares the store so that its next start continues without the other nodes.
      *
-     * @param forgotten nodes that this start removes from the cluster, besides those of earlier calls
+     * @param removedNodes nodes that this start removes from the cluster, besides those of earlier calls
      * @throws IOException when there is no metadata here, or the files cannot be written
      */
-    public static void prepare(MetadataSettings settings, Set<NodeName> forgotten) throws IOException {
-        finish(settings);
-        if (!FileTree.exists(StoredLog.configuration(settings.log()))) {
+    public static void prepare(MetadataSettings settings, Set<NodeName> removedNodes) throws IOException {
+        completePreparation(settings);
+        if (!FileTree.exists(StoredLog.configurationFile(settings.logDirectory()))) {
             throw new IOException(
                     "cannot force_boot: this node has no metadata. Run it on a node that has the cluster's data");
         }
-        Set<NodeName> all = new TreeSet<>(forgotten);
-        all.addAll(toForget(settings));
-        settings.files().orderForcedStart(all);
-        finish(settings);
+        Set<NodeName> allRemovedNodes = new TreeSet<>(removedNodes);
+        allRemovedNodes.addAll(nodesToRemove(settings));
+        settings.files().requestForcedBoot(allRemovedNodes);
+        completePreparation(settings);
     }
 
     /** The metadata that a forced start would begin with, without the nodes that it is to forget. */
     public static ClusterImage preview(MetadataSettings settings) throws IOException {
-        ClusterImage image = StoredLog.image(settings.log());
-        for (NodeName each : toForget(settings)) {
+        ClusterImage image = StoredLog.readImage(settings.logDirectory());
+        for (NodeName each : nodesToRemove(settings)) {
             ClusterNode node = image.node(each);
             if (node != null) {
                 image = image.apply(image.index() + 1, new ClusterCommand.NodeDown(each, node.boot()))
@@ -80,23 +80,27 @@ public final class ForceBoot {
         return image;
     }
 
-    private static List<NodeName> toForget(MetadataSettings settings) throws IOException {
-        return Objects.requireNonNullElse(settings.state().forced(), List.of());
+    private static List<NodeName> nodesToRemove(MetadataSettings settings) throws IOException {
+        return Objects.requireNonNullElse(settings.readState().forcedBootRemovals(), List.of());
     }
 
     /**
      * Makes the next start return to the survivor of a forced start, and begins its report. The store is closed.
      *
-     * @param held the number of messages in each stream of the journal
+     * @param messageCounts the number of messages in each stream of the journal
      */
-    public static void returnTo(MajorityReport survivor, MetadataSettings settings, Map<Long, Long> held)
+    public static void prepareRejoin(MajorityReport survivor, MetadataSettings settings, Map<Long, Long> messageCounts)
             throws IOException {
-        new ForceBootReport(MajorityReport.ReplicaRef.on(settings.node(), StoredLog.image(settings.log())).stream()
-                        .map(each -> new Line(each, QueueOutcome.MERGING, held.getOrDefault(each.replica(), 0L), 0))
-                        .toList())
+        new ForceBootReport(
+                        MajorityReport.ReplicaRef.allOnNode(
+                                        settings.node(), StoredLog.readImage(settings.logDirectory()))
+                                .stream()
+                                .map(ref -> new Line(
+                                        ref, QueueOutcome.MERGING, messageCounts.getOrDefault(ref.replica(), 0L), 0))
+                                .toList())
                 .write(settings.folder());
-        settings.files().giveUpLog(settings.group(settings.state().generation()));
-        settings.files().adopt(survivor.generation());
+        settings.files().retireLog(settings.groupDirectory(settings.readState().generation()));
+        settings.files().adoptGeneration(survivor.generation());
     }
 
     /**
@@ -105,65 +109,68 @@ public final class ForceBoot {
      *
      * @return the image of the first attempt, if the start was interrupted
      */
-    public static ClusterImage begin(Path folder, ClusterImage image) throws IOException {
-        Path file = FileTree.createFolders(folder.resolve(IMAGES)).resolve(image.generation() + ".image");
+    public static ClusterImage saveInitialImage(Path directory, ClusterImage image) throws IOException {
+        Path file = FileTree.createDirectories(directory.resolve(SAVED_IMAGES_DIRECTORY))
+                .resolve(image.generation() + ".image");
         if (!FileTree.exists(file)) {
             new AtomicFile(file).write(SnapshotCodec.encode(image));
         }
-        return read(file);
+        return readImage(file);
     }
 
     /** The replicas that another node had at the forced starts of this one. */
-    public static List<MajorityReport.ReplicaRef> formerCopies(Path folder, NodeName node) throws IOException {
-        Set<MajorityReport.ReplicaRef> copies = new LinkedHashSet<>();
-        for (Path each : FileTree.list(folder.resolve(IMAGES))) {
-            if (each.toString().endsWith(".image")) {
-                copies.addAll(MajorityReport.ReplicaRef.on(node, read(each)));
+    public static List<MajorityReport.ReplicaRef> formerReplicas(Path directory, NodeName node) throws IOException {
+        Set<MajorityReport.ReplicaRef> replicas = new LinkedHashSet<>();
+        for (Path path : FileTree.list(directory.resolve(SAVED_IMAGES_DIRECTORY))) {
+            if (path.toString().endsWith(".image")) {
+                replicas.addAll(MajorityReport.ReplicaRef.allOnNode(node, readImage(path)));
             }
         }
-        return List.copyOf(copies);
+        return List.copyOf(replicas);
     }
 
-    /** All nodes are back or forgotten, so nobody asks for {@link #formerCopies} any more. */
-    public static void allReturned(Path folder) throws IOException {
-        FileTree.delete(folder.resolve(IMAGES));
+    /** All nodes are back or forgotten, so nobody asks for {@link #formerReplicas} any more. */
+    public static void deleteSavedImages(Path directory) throws IOException {
+        FileTree.delete(directory.resolve(SAVED_IMAGES_DIRECTORY));
     }
 
-    private static ClusterImage read(Path file) throws IOException {
+    private static ClusterImage readImage(Path file) throws IOException {
         try {
             return SnapshotCodec.decode(Files.readAllBytes(file));
         } catch (CodecException e) {
-            FormatVersionCheck.refuseIfUnknown(file, e);
+            FormatVersionCheck.throwIfUnknownFormat(file, e);
             throw new IOException(file + " is corrupt. Delete it", e);
         }
     }
 
     /** Completes a preparation that was interrupted. */
-    static void finish(MetadataSettings settings) throws IOException {
-        MemberState state = settings.state();
+    static void completePreparation(MetadataSettings settings) throws IOException {
+        MemberState state = settings.readState();
         if (state.stage() == MemberState.Stage.FORCING) {
             LOG.warn("force_boot: this node continues alone, in cluster generation {}", state.generation());
-            Path former = settings.group(state.generation() - 1);
+            Path previousGroup = settings.groupDirectory(state.generation() - 1);
             // Only now: before the generation is raised, a crash would let that log vote in its former cluster.
-            settings.files().takeBackLog(former);
-            voteAlone(settings, former);
-            Files.move(former, settings.group(state.generation()), StandardCopyOption.ATOMIC_MOVE);
-            AtomicFile.fsyncFolder(settings.folder());
+            settings.files().restoreRetiredLog(previousGroup);
+            makeSoleVoter(settings, previousGroup);
+            Files.move(previousGroup, settings.groupDirectory(state.generation()), StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.fsyncDirectory(settings.folder());
         }
     }
 
     /** The number of voters in a closed group, or the lower number during a change. */
-    public static int voters(Path group) throws IOException {
-        RaftConfigurationProto voters = lastVoters(group).getConfigurationEntry();
-        return voters.getOldPeersCount() == 0
-                ? voters.getPeersCount()
-                : Math.min(voters.getPeersCount(), voters.getOldPeersCount());
+    public static int countVoters(Path groupDirectory) throws IOException {
+        RaftConfigurationProto configuration =
+                lastConfigurationEntry(groupDirectory).getConfigurationEntry();
+        return configuration.getOldPeersCount() == 0
+                ? configuration.getPeersCount()
+                : Math.min(configuration.getPeersCount(), configuration.getOldPeersCount());
     }
 
-    private static LogEntryProto lastVoters(Path group) throws IOException {
-        LogEntryProto[] last = {LogEntryProto.parseFrom(Files.readAllBytes(StoredLog.configuration(group)))};
+    private static LogEntryProto lastConfigurationEntry(Path groupDirectory) throws IOException {
+        LogEntryProto[] last = {LogEntryProto.parseFrom(Files.readAllBytes(StoredLog.configurationFile(groupDirectory)))
+        };
         // A change of the voters counts as soon as it is in the log. The file has only those that were applied.
-        StoredLog.forEach(group, each -> {
+        StoredLog.forEach(groupDirectory, each -> {
             if (each.hasConfigurationEntry() && each.getIndex() > last[0].getIndex()) {
                 last[0] = each;
             }
@@ -172,19 +179,19 @@ public final class ForceBoot {
     }
 
     /** Makes this node the only voter of a closed group. */
-    static void voteAlone(MetadataSettings settings, Path group) throws IOException {
-        LogEntryProto entry = lastVoters(group);
-        RaftConfigurationProto voters = entry.getConfigurationEntry();
-        RaftPeerProto peer = LocalRaftServer.peer(settings.self()).getRaftPeerProto();
-        if (voters.getOldPeersCount() == 0
-                && voters.getPeersCount() == 1
-                && voters.getPeers(0).getId().equals(peer.getId())) {
+    static void makeSoleVoter(MetadataSettings settings, Path groupDirectory) throws IOException {
+        LogEntryProto entry = lastConfigurationEntry(groupDirectory);
+        RaftConfigurationProto configuration = entry.getConfigurationEntry();
+        RaftPeerProto peer = LocalRaftServer.toRaftPeer(settings.localVoter()).getRaftPeerProto();
+        if (configuration.getOldPeersCount() == 0
+                && configuration.getPeersCount() == 1
+                && configuration.getPeers(0).getId().equals(peer.getId())) {
             return;
         }
-        LogEntryProto alone = LogEntryProto.newBuilder(entry)
+        LogEntryProto soleVoterEntry = LogEntryProto.newBuilder(entry)
                 .setIndex(entry.getIndex() + 1)
                 .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(peer))
                 .build();
-        new AtomicFile(StoredLog.configuration(group)).write(alone.toByteArray());
+        new AtomicFile(StoredLog.configurationFile(groupDirectory)).write(soleVoterEntry.toByteArray());
     }
 }

@@ -48,25 +48,25 @@ final class GroupFormation {
     private final MetadataSettings settings;
     private final MemberFiles files;
     private final LocalRaftServer raft;
-    private final Stage atStart;
+    private final Stage initialStage;
     private volatile int generation;
-    private boolean isBegun;
+    private boolean isGroupStarted;
     private boolean isComplete;
     private boolean isRecorded;
-    private boolean isLeaderMissed;
-    private final Set<RaftPeerId> foreign = new HashSet<>();
-    private List<String> lastSilent = List.of();
+    private boolean isNoLeaderLogged;
+    private final Set<RaftPeerId> loggedForeignPeers = new HashSet<>();
+    private List<String> lastUnreachable = List.of();
 
     GroupFormation(MetadataSettings settings, MemberState state, LocalRaftServer raft) {
         this.settings = settings;
         this.files = settings.files();
         this.raft = raft;
-        this.atStart = state.stage();
+        this.initialStage = state.stage();
         this.generation = state.generation();
-        this.isBegun = hadLog();
-        this.isComplete = atStart == Stage.VOTER;
+        this.isGroupStarted = hadLog();
+        this.isComplete = initialStage == Stage.VOTER;
         this.isRecorded = isComplete;
-        raft.candidacy().learner(atStart == Stage.LEARNER);
+        raft.electionPolicy().setLearner(initialStage == Stage.LEARNER);
     }
 
     /** The generation of this node's data. It is that of the cluster after {@link #step} has returned true. */
@@ -76,21 +76,21 @@ final class GroupFormation {
 
     /** Whether this node had a log when its store was opened. */
     boolean hadLog() {
-        return atStart == Stage.VOTER || atStart == Stage.LEARNER;
+        return initialStage == Stage.VOTER || initialStage == Stage.LEARNER;
     }
 
     /** Returns true when this node is a voter, or becomes one without further steps. */
     boolean step() {
         try {
-            if (!isBegun) {
-                begin();
+            if (!isGroupStarted) {
+                startGroup();
             } else if (!isComplete) {
                 rejoin();
             }
         } catch (IOException e) {
             LOG.info("cannot join the Raft group yet, will retry: {}", Causes.describe(e));
         }
-        return isBegun && isComplete;
+        return isGroupStarted && isComplete;
     }
 
     /**
@@ -98,9 +98,9 @@ final class GroupFormation {
      * used.
      */
     boolean isLeftBehind() {
-        for (RaftPeer other : raft.others()) {
+        for (RaftPeer peer : raft.otherInitialVoters()) {
             try {
-                if (raft.peers().newerGeneration(other.getId(), generation) > generation) {
+                if (raft.adminClient().newerGeneration(peer.getId(), generation) > generation) {
                     return true;
                 }
             } catch (IOException e) {
@@ -111,135 +111,136 @@ final class GroupFormation {
         return false;
     }
 
-    private void begin() throws IOException {
-        boolean isSomewhere = false;
-        boolean isUnknown = false;
-        List<String> silent = new ArrayList<>();
-        for (RaftPeer other : raft.others()) {
+    private void startGroup() throws IOException {
+        boolean anyPeerHasLog = false;
+        boolean anyPeerUnreachable = false;
+        List<String> unreachable = new ArrayList<>();
+        for (RaftPeer peer : raft.otherInitialVoters()) {
             try {
-                adopt(raft.peers().newerGeneration(other.getId(), generation));
-                isSomewhere |= hasLog(raft.peers().ask(other.getId()));
+                adoptGeneration(raft.adminClient().newerGeneration(peer.getId(), generation));
+                anyPeerHasLog |= hasLog(raft.adminClient().getGroupInfo(peer.getId()));
             } catch (IOException e) {
-                isUnknown = true;
-                silent.add(other.getId() + " (" + e.getMessage() + ")");
+                anyPeerUnreachable = true;
+                unreachable.add(peer.getId() + " (" + e.getMessage() + ")");
             }
         }
-        if (isSomewhere) {
-            beginEmpty();
-        } else if (!isUnknown && atStart == Stage.LOST) {
+        if (anyPeerHasLog) {
+            startAsLearner();
+        } else if (!anyPeerUnreachable && initialStage == Stage.LOST) {
             throw new IOException(
                     "the metadata of this node was corrupt, and no other node has any. Restore the directory "
                             + settings.folder() + " of one node from a backup");
-        } else if (!isUnknown && atStart == Stage.NEW) {
+        } else if (!anyPeerUnreachable && initialStage == Stage.NEW) {
             LOG.info("no initial member has metadata: all of them form a new cluster");
-            begin(JoinState.WITH_VOTERS);
+            startGroup(JoinState.WITH_VOTERS);
             isRecorded = true;
             isComplete = true;
-        } else if (!silent.equals(lastSilent)) {
-            lastSilent = silent;
-            LOG.info("waiting for the other initial members before the cluster is formed: {}", silent);
+        } else if (!unreachable.equals(lastUnreachable)) {
+            lastUnreachable = unreachable;
+            LOG.info("waiting for the other initial members before the cluster is formed: {}", unreachable);
         }
     }
 
     /** A node without data takes the generation of the cluster that it finds. */
-    private void adopt(int found) throws IOException {
-        if (found > generation) {
-            LOG.info("the cluster is in generation {}", found);
-            files.adopt(found);
-            generation = found;
-            raft.generation(found);
+    private void adoptGeneration(int clusterGeneration) throws IOException {
+        if (clusterGeneration > generation) {
+            LOG.info("the cluster is in generation {}", clusterGeneration);
+            files.adoptGeneration(clusterGeneration);
+            generation = clusterGeneration;
+            raft.setGeneration(clusterGeneration);
         }
     }
 
-    private void begin(JoinState how) throws IOException {
-        files.note(how);
-        raft.addGroup(how == JoinState.WITH_VOTERS);
-        AtomicFile.fsyncFolder(settings.folder());
-        isBegun = true;
+    private void startGroup(JoinState entry) throws IOException {
+        files.writeEntry(entry);
+        raft.addGroup(entry == JoinState.WITH_VOTERS);
+        AtomicFile.fsyncDirectory(settings.folder());
+        isGroupStarted = true;
     }
 
     /** A node that is not in the group, or that has no entry, counts as new. */
-    private static boolean hasLog(@Nullable GroupInfoReply answer) {
-        return answer != null
-                && (answer.getLogInfoProto().hasLastEntry()
-                        || answer.getLogInfoProto().hasLastSnapshot()
-                        || answer.getLogInfoProto().hasCommitted());
+    private static boolean hasLog(@Nullable GroupInfoReply reply) {
+        return reply != null
+                && (reply.getLogInfoProto().hasLastEntry()
+                        || reply.getLogInfoProto().hasLastSnapshot()
+                        || reply.getLogInfoProto().hasCommitted());
     }
 
     /**
      * The leader first removes this node from the voters. Otherwise the node would take the leader's log for its own,
      * start an election when the leader stops replicating to it, and then be told to leave.
      */
-    private void beginEmpty() throws IOException {
-        LeaderView voters = awaitedVoters();
-        if (voters == null) {
+    private void startAsLearner() throws IOException {
+        LeaderView view = findLeaderViewOrLog();
+        if (view == null) {
             return;
         }
-        if (voters.has(raft.self())) {
+        if (view.contains(raft.self())) {
             LOG.warn(
                     "{} is a cluster member, but has no metadata: it rejoins, and"
                             + " fetches the metadata from the other nodes",
                     raft.self());
-            raft.peers().vote(voters.leader(), voters.current(), voters.without(raft.self()));
+            raft.adminClient().changeVoters(view.leader(), view.voters(), view.without(raft.self()));
         }
         LOG.info("this node joins as a learner, and votes when it has caught up");
-        raft.candidacy().learner(true);
-        begin(JoinState.EMPTY);
+        raft.electionPolicy().setLearner(true);
+        startGroup(JoinState.EMPTY);
     }
 
     /** Only the leader's word counts: this node gets the log before it is a voter, and the attempt may still fail. */
     private void rejoin() throws IOException {
         if (!raft.isLeader()) {
-            LeaderView voters = awaitedVoters();
+            LeaderView view = findLeaderViewOrLog();
             // Without a leader this node may have the longest log, so that only it can be elected.
-            raft.candidacy().learner(voters != null);
-            if (voters == null) {
+            raft.electionPolicy().setLearner(view != null);
+            if (view == null) {
                 return;
             }
-            RaftPeerId outdated = outdatedSelf(voters);
+            RaftPeerId outdated = findOutdatedSelf(view);
             if (outdated != null) {
-                raft.peers().vote(voters.leader(), voters.current(), voters.without(outdated));
+                raft.adminClient().changeVoters(view.leader(), view.voters(), view.without(outdated));
                 return;
             }
-            if (!voters.has(raft.self())) {
-                raft.peers().vote(voters.leader(), voters.current(), withSelf(voters.current()));
+            if (!view.contains(raft.self())) {
+                raft.adminClient().changeVoters(view.leader(), view.voters(), withSelf(view.voters()));
             }
         }
-        raft.candidacy().learner(false);
+        raft.electionPolicy().setLearner(false);
         isComplete = true;
     }
 
     /** This node with a former address or name. That voter goes first, or else one process could vote twice. */
-    private @Nullable RaftPeerId outdatedSelf(LeaderView voters) throws IOException {
-        if (voters.hasElsewhere(raft.selfPeer())) {
+    private @Nullable RaftPeerId findOutdatedSelf(LeaderView view) throws IOException {
+        if (view.containsWithOtherAddress(raft.selfPeer())) {
             return raft.self();
         }
-        return files.newName()
-                .map(each -> RaftPeerId.valueOf(each.from().value()))
-                .filter(voters::has)
+        return files.readRenameRequest()
+                .map(request -> RaftPeerId.valueOf(request.from().value()))
+                .filter(view::contains)
                 .orElse(null);
     }
 
     private List<RaftPeer> withSelf(List<RaftPeer> current) {
-        List<RaftPeer> with = new ArrayList<>(current);
+        List<RaftPeer> extended = new ArrayList<>(current);
         if (current.size() == 1) {
             // A node that was alone may have listened on another address when it began its log.
-            raft.others().stream()
-                    .filter(known -> known.getId().equals(current.get(0).getId()))
-                    .forEach(known -> with.set(0, known));
+            raft.otherInitialVoters().stream()
+                    .filter(configured ->
+                            configured.getId().equals(current.get(0).getId()))
+                    .forEach(configured -> extended.set(0, configured));
         }
-        with.add(raft.selfPeer());
-        return with;
+        extended.add(raft.selfPeer());
+        return extended;
     }
 
     /**
      * Ends the joining when the metadata names this node. Until then the leader takes the vote of a silent node away, and
      * the next start asks for it again.
      */
-    void noteIfRecorded(ClusterImage image) {
+    void markJoinedIfRecorded(ClusterImage image) {
         try {
             if (!isRecorded && image.isMember(settings.node())) {
-                files.note(JoinState.JOINED);
+                files.writeEntry(JoinState.JOINED);
                 isRecorded = true;
             }
         } catch (IOException e) {
@@ -253,26 +254,26 @@ final class GroupFormation {
      *
      * @return whether the leader says that this node is no member any more
      */
-    boolean askLeader() {
-        LeaderView voters = voters();
-        if (voters == null) {
+    boolean checkRemovedByLeader() {
+        LeaderView view = findLeaderView();
+        if (view == null) {
             return false;
         }
-        if (voters.hasElsewhere(raft.selfPeer())) {
-            joinAgain("its address has changed");
-        } else if (!voters.has(raft.self())) {
+        if (view.containsWithOtherAddress(raft.selfPeer())) {
+            restartJoin("its address has changed");
+        } else if (!view.contains(raft.self())) {
             if (isRecorded) {
                 return true;
             }
-            joinAgain("it was unreachable for too long while joining");
+            restartJoin("it was unreachable for too long while joining");
         }
         return false;
     }
 
-    private void joinAgain(String why) {
-        LOG.warn("this node rejoins the Raft group with its data, because {}", why);
+    private void restartJoin(String reason) {
+        LOG.warn("this node rejoins the Raft group with its data, because {}", reason);
         try {
-            files.note(JoinState.EMPTY);
+            files.writeEntry(JoinState.EMPTY);
             isRecorded = false;
             isComplete = false;
         } catch (IOException e) {
@@ -282,12 +283,12 @@ final class GroupFormation {
 
     /** Asks the Raft leader to remove this node from the voters. Returns true when it is none any more. */
     boolean resign() {
-        LeaderView voters = voters();
+        LeaderView view = findLeaderView();
         try {
-            if (voters != null && voters.has(raft.self())) {
-                raft.peers().vote(voters.leader(), voters.current(), voters.without(raft.self()));
+            if (view != null && view.contains(raft.self())) {
+                raft.adminClient().changeVoters(view.leader(), view.voters(), view.without(raft.self()));
             }
-            return voters != null;
+            return view != null;
         } catch (IOException e) {
             LOG.info("cannot leave the Raft group yet: {}", Causes.describe(e));
             return false;
@@ -295,56 +296,57 @@ final class GroupFormation {
     }
 
     /** The Raft leader and the voters, according to the leader. */
-    private record LeaderView(RaftPeerId leader, List<RaftPeer> current) {
-        boolean has(RaftPeerId node) {
-            return current.stream().anyMatch(each -> each.getId().equals(node));
+    private record LeaderView(RaftPeerId leader, List<RaftPeer> voters) {
+        boolean contains(RaftPeerId node) {
+            return voters.stream().anyMatch(each -> each.getId().equals(node));
         }
 
-        boolean hasElsewhere(RaftPeer node) {
-            return current.stream()
+        boolean containsWithOtherAddress(RaftPeer node) {
+            return voters.stream()
                     .anyMatch(each -> each.getId().equals(node.getId())
                             && !each.getAddress().equals(node.getAddress()));
         }
 
         List<RaftPeer> without(RaftPeerId node) {
-            return current.stream().filter(each -> !each.getId().equals(node)).toList();
+            return voters.stream().filter(each -> !each.getId().equals(node)).toList();
         }
     }
 
-    private @Nullable LeaderView awaitedVoters() {
-        LeaderView voters = voters();
-        if (voters == null && !isLeaderMissed) {
+    private @Nullable LeaderView findLeaderViewOrLog() {
+        LeaderView view = findLeaderView();
+        if (view == null && !isNoLeaderLogged) {
             LOG.info(
                     "this node can join when a majority of the cluster runs without it. If that will not happen, use force_boot on a node that has the data");
         }
-        isLeaderMissed = voters == null;
-        return voters;
+        isNoLeaderLogged = view == null;
+        return view;
     }
 
     /** Looks for the leader, also among nodes that have joined since this one got its list. */
-    private @Nullable LeaderView voters() {
-        Deque<RaftPeer> toAsk = new ArrayDeque<>(raft.others());
-        toAsk.addAll(raft.members());
-        Set<RaftPeerId> asked = new HashSet<>(Set.of(raft.self()));
-        for (RaftPeer other = toAsk.poll(); other != null; other = toAsk.poll()) {
-            raft.peers().learn(List.of(other));
-            GroupInfoReply answer = asked.add(other.getId()) ? answerOf(other.getId()) : null;
-            if (answer != null) {
-                List<RaftPeer> current = List.copyOf(answer.getGroup().getPeers());
-                if (answer.getRoleInfoProto().getRole() == RaftPeerRole.LEADER) {
-                    return new LeaderView(other.getId(), current);
+    private @Nullable LeaderView findLeaderView() {
+        Deque<RaftPeer> pendingPeers = new ArrayDeque<>(raft.otherInitialVoters());
+        pendingPeers.addAll(raft.currentVoters());
+        Set<RaftPeerId> queriedPeers = new HashSet<>(Set.of(raft.self()));
+        for (RaftPeer peer = pendingPeers.poll(); peer != null; peer = pendingPeers.poll()) {
+            raft.adminClient().addPeers(List.of(peer));
+            GroupInfoReply reply = queriedPeers.add(peer.getId()) ? queryGroupInfo(peer.getId()) : null;
+            if (reply != null) {
+                List<RaftPeer> current = List.copyOf(reply.getGroup().getPeers());
+                if (reply.getRoleInfoProto().getRole() == RaftPeerRole.LEADER) {
+                    return new LeaderView(peer.getId(), current);
                 }
-                toAsk.addAll(current);
+                pendingPeers.addAll(current);
             }
         }
         return null;
     }
 
-    private @Nullable GroupInfoReply answerOf(RaftPeerId peer) {
+    private @Nullable GroupInfoReply queryGroupInfo(RaftPeerId peer) {
         try {
-            return raft.peers().ask(peer);
+            return raft.adminClient().getGroupInfo(peer);
         } catch (IOException e) {
-            if (String.valueOf(e.getMessage()).contains(RaftAuthInterceptor.REFUSAL) && foreign.add(peer)) {
+            if (String.valueOf(e.getMessage()).contains(RaftAuthInterceptor.REFUSAL_MESSAGE)
+                    && loggedForeignPeers.add(peer)) {
                 LOG.warn(
                         "{} belongs to another cluster than this node, or has a different cluster secret."
                                 + " Reset the one that is in the wrong cluster, and let it join",

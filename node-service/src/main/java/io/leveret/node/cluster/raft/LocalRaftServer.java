@@ -54,11 +54,11 @@ import org.slf4j.LoggerFactory;
  */
 final class LocalRaftServer implements RaftOperations, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalRaftServer.class);
-    private static final long SNAPSHOT_MILLIS_MAX = 30_000;
+    private static final long SNAPSHOT_TIMEOUT_MILLIS = 30_000;
 
-    private static final long STEP_DOWN_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+    private static final long STEP_DOWN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY_ENTRY = {};
 
     private final String clusterName;
     /**
@@ -71,18 +71,19 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     private final RaftServer server;
     private final InetSocketAddress listenAddress;
     private final RaftClientRpc rpc;
-    private final ClientId client = ClientId.randomId();
-    private final AtomicLong calls = new AtomicLong();
-    private final List<RaftPeer> voters;
-    private final ElectionPolicy candidacy = new ElectionPolicy();
-    private final RaftAddressUpdater addresses = new RaftAddressUpdater();
-    private long lastStepDown;
-    private int stepDowns;
-    private final RaftAdminClient peers;
+    private final ClientId clientId = ClientId.randomId();
+    private final AtomicLong callIdCounter = new AtomicLong();
+    private final List<RaftPeer> initialVoters;
+    private final ElectionPolicy electionPolicy = new ElectionPolicy();
+    private final RaftAddressUpdater addressUpdater = new RaftAddressUpdater();
+    private long lastStepDownNanos;
+    private int stepDownCount;
+    private final RaftAdminClient adminClient;
     private final TermCheck termCheck = new TermCheck(this::requestTerm);
 
-    /** @param answering see {@link RaftAuthInterceptor} */
-    LocalRaftServer(MetadataSettings settings, MemberState state, StateMachine.Registry machines, Runnable answering)
+    /** @param onResponse see {@link RaftAuthInterceptor} */
+    LocalRaftServer(
+            MetadataSettings settings, MemberState state, StateMachine.Registry stateMachines, Runnable onResponse)
             throws IOException {
         RaftNameResolverProvider.register();
         RaftProperties properties = RaftTuning.of(settings);
@@ -90,51 +91,57 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         clusterName = settings.clusterName();
         groupId = MetadataSettings.groupId(clusterName, state.generation());
         self = RaftPeerId.valueOf(settings.node().value());
-        listenAddress =
-                new InetSocketAddress(settings.listenAddress(), settings.self().port());
-        voters = settings.voters().stream().map(LocalRaftServer::peer).toList();
-        Parameters parameters = parameters(settings, answering);
+        listenAddress = new InetSocketAddress(
+                settings.listenAddress(), settings.localVoter().port());
+        initialVoters =
+                settings.voters().stream().map(LocalRaftServer::toRaftPeer).toList();
+        Parameters parameters = buildParameters(settings, onResponse);
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(self)
                 .setProperties(properties)
                 .setParameters(parameters)
-                .setStateMachineRegistry(machines);
+                .setStateMachineRegistry(stateMachines);
         if (state.stage() == Stage.VOTER || state.stage() == Stage.LEARNER) {
             // The stored configuration replaces this one as soon as the group has agreed on one.
-            builder.setGroup(group(state.stage() == Stage.VOTER)).setOption(RaftStorage.StartupOption.RECOVER);
+            builder.setGroup(buildGroup(state.stage() == Stage.VOTER)).setOption(RaftStorage.StartupOption.RECOVER);
         }
         server = builder.build();
-        rpc = new GrpcFactory(parameters).newRaftClientRpc(client, properties);
-        rpc.addRaftPeers(voters);
-        addresses.of(server, rpc);
-        peers = new RaftAdminClient(
-                rpc, client, calls, () -> groupId, each -> MetadataSettings.groupId(settings.clusterName(), each));
+        rpc = new GrpcFactory(parameters).newRaftClientRpc(clientId, properties);
+        rpc.addRaftPeers(initialVoters);
+        addressUpdater.attach(server, rpc);
+        adminClient = new RaftAdminClient(
+                rpc,
+                clientId,
+                callIdCounter,
+                () -> groupId,
+                each -> MetadataSettings.groupId(settings.clusterName(), each));
     }
 
-    private Parameters parameters(MetadataSettings settings, Runnable answering) {
+    private Parameters buildParameters(MetadataSettings settings, Runnable onResponse) {
         Parameters parameters = new Parameters();
         RaftAuthInterceptor guard = new RaftAuthInterceptor(
                 MetadataSettings.groupId(settings.clusterName(), 0),
                 () -> {
-                    candidacy.review();
-                    answering.run();
+                    electionPolicy.updateEligibility();
+                    onResponse.run();
                 },
-                () -> RaftFsyncs.renamed(server, groupId),
-                this::receiving);
+                () -> RaftFsyncs.fsyncAfterRename(server, groupId),
+                this::onRequest);
         TlsMaterial tls = settings.tls();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
-                (server, services) -> (tls == null ? server : server.sslContext(RaftTls.server(tls))).intercept(guard));
+                (server, services) ->
+                        (tls == null ? server : server.sslContext(RaftTls.serverContext(tls))).intercept(guard));
         if (tls != null) {
-            GrpcConfigKeys.TLS.setConf(parameters, RaftTls.clients(tls));
+            GrpcConfigKeys.TLS.setConf(parameters, RaftTls.clientConfig(tls));
         }
         return parameters;
     }
 
-    private void receiving(Object request) {
+    private void onRequest(Object request) {
         if (request instanceof SetConfigurationRequestProto change && isOwnGroup(change.getRpcRequest())) {
             // The Raft leader calls a node that joins before the log has its address.
-            addresses.update(ProtoUtils.toRaftPeers(change.getPeersList()));
+            addressUpdater.update(ProtoUtils.toRaftPeers(change.getPeersList()));
         } else if (request instanceof InstallSnapshotRequestProto snapshot && isOwnGroup(snapshot.getServerRequest())) {
             // Ratis would install a snapshot that ends within this node's log, and then fail at the next entry. It
             // declines one that ends at a commit, and all that is in a snapshot is committed.
@@ -150,7 +157,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         return request.getRaftGroupId().getId().equals(groupId.toByteString());
     }
 
-    static RaftPeer peer(Voter voter) {
+    static RaftPeer toRaftPeer(Voter voter) {
         return RaftPeer.newBuilder()
                 .setId(voter.node().value())
                 .setAddress(voter.host() + ":" + voter.port())
@@ -158,13 +165,13 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     }
 
     void start() throws IOException {
-        requireFree(listenAddress);
+        requirePortFree(listenAddress);
         server.start();
-        candidacy.begin(division());
+        electionPolicy.start(division());
     }
 
     /** Ratis would call {@code System.exit}, whose hook waits for this thread to finish the start. */
-    private static void requireFree(InetSocketAddress address) {
+    private static void requirePortFree(InetSocketAddress address) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.bind(address);
         } catch (IOException e) {
@@ -172,16 +179,16 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         }
     }
 
-    private RaftGroup group(boolean isMember) {
-        return isMember ? RaftGroup.valueOf(groupId, voters) : RaftGroup.valueOf(groupId);
+    private RaftGroup buildGroup(boolean isMember) {
+        return isMember ? RaftGroup.valueOf(groupId, initialVoters) : RaftGroup.valueOf(groupId);
     }
 
     RaftPeerId self() {
         return self;
     }
 
-    List<RaftPeer> voters() {
-        return voters;
+    List<RaftPeer> initialVoters() {
+        return initialVoters;
     }
 
     RaftServer.@Nullable Division division() {
@@ -194,7 +201,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     }
 
     /** Ratis closes its group after an exception in one of its threads, and tells nobody. */
-    boolean hasEnded() {
+    boolean isGroupClosed() {
         RaftServer.Division division = division();
         return division != null && division.getInfo().getLifeCycleState().isClosingOrClosed();
     }
@@ -217,48 +224,48 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         if (division == null || division.getInfo().isCandidate()) {
             return null;
         }
-        DivisionInfo information = division.getInfo();
-        return information.isLeader() ? self : information.getLeaderId();
+        DivisionInfo info = division.getInfo();
+        return info.isLeader() ? self : info.getLeaderId();
     }
 
     /** The voters as far as this node knows. */
-    Collection<RaftPeer> members() {
+    Collection<RaftPeer> currentVoters() {
         RaftServer.Division division = division();
         return division == null ? List.of() : division.getGroup().getPeers();
     }
 
     @Override
     public CompletableFuture<RaftClientReply> write(byte[] command, RaftPeerId leader) {
-        RaftClientRequest request = request(leader, RaftClientRequest.writeRequestType())
+        RaftClientRequest request = newRequest(leader, RaftClientRequest.writeRequestType())
                 .setMessage(Message.valueOf(ByteString.copyFrom(command)))
                 .build();
-        return leader.equals(self) ? local(request) : remote(request);
+        return leader.equals(self) ? sendLocal(request) : sendRemote(request);
     }
 
-    private CompletableFuture<RaftClientReply> remote(RaftClientRequest request) {
-        rpc.addRaftPeers(members());
+    private CompletableFuture<RaftClientReply> sendRemote(RaftClientRequest request) {
+        rpc.addRaftPeers(currentVoters());
         return rpc.sendRequestAsyncUnordered(request).whenComplete((reply, failure) -> {
             if (failure != null) {
-                peers.closeCalls(request.getServerId(), failure);
+                adminClient.closeConnection(request.getServerId(), failure);
             }
         });
     }
 
     /** Whether the node has answered this Raft leader within this time. False on other nodes. */
-    boolean isAnsweredBy(RaftPeerId peer, Duration within) {
+    boolean hasRecentResponseFrom(RaftPeerId peer, Duration maxAge) {
         RaftServer.Division division = division();
         return division != null
                 && division.getInfo().isLeader()
                 && division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
-                        .anyMatch(each -> each.getLastRpcElapsedTimeMs() < within.toMillis()
+                        .anyMatch(each -> each.getLastRpcElapsedTimeMs() < maxAge.toMillis()
                                 && peer.equals(RaftPeerId.valueOf(each.getId().getId())));
     }
 
     /** Replaces the connections to a node. What is under way on them fails, and is sent again on the new ones. */
     void reconnect(RaftPeerId peer) {
         IOException reason = new IOException("the connection to " + peer + " was replaced by a new one");
-        Interruption.withoutWaiting(() -> server.getServerRpc().handleException(peer, reason, true));
-        peers.closeCalls(peer, reason);
+        Interruption.runInterrupted(() -> server.getServerRpc().handleException(peer, reason, true));
+        adminClient.closeConnection(peer, reason);
     }
 
     /** Completes when this node has applied everything that was agreed before the call. One thread. */
@@ -270,10 +277,11 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         if (division == null || leader == null || (isLeader() && !isReadyLeader())) {
             return CompletableFuture.failedFuture(new IOException("no Raft leader has applied its log yet"));
         }
-        CompletableFuture<RaftClientReply> read = local(request(self, RaftClientRequest.readRequestType())
+        CompletableFuture<RaftClientReply> read = sendLocal(newRequest(self, RaftClientRequest.readRequestType())
                 .setMessage(Message.EMPTY)
                 .build());
-        List<RaftPeerId> voterIds = members().stream().map(RaftPeer::getId).toList();
+        List<RaftPeerId> voterIds =
+                currentVoters().stream().map(RaftPeer::getId).toList();
         return termCheck
                 .verify(term, voterIds, List.of(self, leader), now)
                 .thenCompose(verified -> read)
@@ -283,7 +291,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     }
 
     private CompletableFuture<RaftClientReply> requestTerm(RaftPeerId voter) {
-        return remote(request(voter, RaftClientRequest.staleReadRequestType(0))
+        return sendRemote(newRequest(voter, RaftClientRequest.staleReadRequestType(0))
                 .setMessage(Message.EMPTY)
                 .build());
     }
@@ -296,20 +304,20 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     void nudge() {
         RaftPeerId leader = leader();
         if (leader != null) {
-            write(NOTHING, leader);
+            write(EMPTY_ENTRY, leader);
         }
     }
 
-    private RaftClientRequest.Builder request(RaftPeerId to, RaftClientRequest.Type type) {
+    private RaftClientRequest.Builder newRequest(RaftPeerId target, RaftClientRequest.Type type) {
         return RaftClientRequest.newBuilder()
-                .setClientId(client)
-                .setServerId(to)
+                .setClientId(clientId)
+                .setServerId(target)
                 .setGroupId(groupId)
-                .setCallId(calls.incrementAndGet())
+                .setCallId(callIdCounter.incrementAndGet())
                 .setType(type);
     }
 
-    private CompletableFuture<RaftClientReply> local(RaftClientRequest request) {
+    private CompletableFuture<RaftClientReply> sendLocal(RaftClientRequest request) {
         try {
             return server.submitClientRequestAsync(request);
         } catch (IOException e) {
@@ -319,24 +327,25 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
 
     /** Adds this node to the group, with an empty log. */
     void addGroup(boolean isMember) throws IOException {
-        server.groupManagement(GroupManagementRequest.newAdd(client, self, calls.incrementAndGet(), group(isMember)));
-        candidacy.begin(division());
+        server.groupManagement(
+                GroupManagementRequest.newAdd(clientId, self, callIdCounter.incrementAndGet(), buildGroup(isMember)));
+        electionPolicy.start(division());
     }
 
-    void generation(int generation) {
+    void setGeneration(int generation) {
         groupId = MetadataSettings.groupId(clusterName, generation);
     }
 
     /** Removes one of the voters. Only for the Raft leader. */
-    CompletableFuture<Boolean> strikeOut(RaftPeerId voter) {
-        List<RaftPeer> current = List.copyOf(members());
-        List<RaftPeer> next =
+    CompletableFuture<Boolean> removeVoter(RaftPeerId voter) {
+        List<RaftPeer> current = List.copyOf(currentVoters());
+        List<RaftPeer> remaining =
                 current.stream().filter(each -> !each.getId().equals(voter)).toList();
-        if (next.size() == current.size()) {
+        if (remaining.size() == current.size()) {
             return CompletableFuture.completedFuture(true);
         }
         try {
-            return server.setConfigurationAsync(peers.change(self, current, next))
+            return server.setConfigurationAsync(adminClient.newConfigurationRequest(self, current, remaining))
                     .handle((reply, failure) -> failure == null && reply.isSuccess());
         } catch (IOException e) {
             return CompletableFuture.completedFuture(false);
@@ -344,14 +353,14 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     }
 
     RaftPeer selfPeer() {
-        return voters.stream()
+        return initialVoters.stream()
                 .filter(each -> each.getId().equals(self))
                 .findFirst()
                 .orElseThrow();
     }
 
-    List<RaftPeer> others() {
-        List<RaftPeer> others = new ArrayList<>(voters);
+    List<RaftPeer> otherInitialVoters() {
+        List<RaftPeer> others = new ArrayList<>(initialVoters);
         others.removeIf(each -> each.getId().equals(self));
         return others;
     }
@@ -363,53 +372,58 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
      * @return whether it tries
      */
     boolean stepDown(long nowNanos) {
-        List<RaftPeerId> others = members().stream()
+        List<RaftPeerId> others = currentVoters().stream()
                 .map(RaftPeer::getId)
                 .filter(each -> !each.equals(self))
                 .toList();
-        int next = stepDowns % (others.size() + 1);
+        int successorIndex = stepDownCount % (others.size() + 1);
         // Without a successor this node becomes a follower, and may be elected again.
-        return handOver(next < others.size() ? others.get(next) : null, nowNanos);
+        return transferLeadership(successorIndex < others.size() ? others.get(successorIndex) : null, nowNanos);
     }
 
     /** As {@link #stepDown}, to this voter. */
-    boolean handOver(@Nullable RaftPeerId successor, long nowNanos) {
-        if (!isLeader() || (stepDowns > 0 && nowNanos - lastStepDown < STEP_DOWN_NANOS)) {
+    boolean transferLeadership(@Nullable RaftPeerId successor, long nowNanos) {
+        if (!isLeader() || (stepDownCount > 0 && nowNanos - lastStepDownNanos < STEP_DOWN_INTERVAL_NANOS)) {
             return false;
         }
-        lastStepDown = nowNanos;
-        stepDowns++;
+        lastStepDownNanos = nowNanos;
+        stepDownCount++;
         try {
             server.transferLeadershipAsync(new TransferLeadershipRequest(
-                    client, self, groupId, calls.incrementAndGet(), successor, RaftAdminClient.STEP_DOWN_MILLIS_MAX));
+                    clientId,
+                    self,
+                    groupId,
+                    callIdCounter.incrementAndGet(),
+                    successor,
+                    RaftAdminClient.STEP_DOWN_TIMEOUT_MILLIS));
         } catch (IOException e) {
             LOG.warn("cannot transfer the Raft leadership yet", e);
         }
         return true;
     }
 
-    RaftAdminClient peers() {
-        return peers;
+    RaftAdminClient adminClient() {
+        return adminClient;
     }
 
-    RaftAddressUpdater addresses() {
-        return addresses;
+    RaftAddressUpdater addressUpdater() {
+        return addressUpdater;
     }
 
-    ElectionPolicy candidacy() {
-        return candidacy;
+    ElectionPolicy electionPolicy() {
+        return electionPolicy;
     }
 
     /** Writes a snapshot at once. */
     CompletableFuture<RaftClientReply> takeSnapshot() {
         return server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
-                client, self, groupId, calls.incrementAndGet(), SNAPSHOT_MILLIS_MAX));
+                clientId, self, groupId, callIdCounter.incrementAndGet(), SNAPSHOT_TIMEOUT_MILLIS));
     }
 
     @Override
     public void close() throws IOException {
         try {
-            peers.close();
+            adminClient.close();
             rpc.close();
         } finally {
             server.close();

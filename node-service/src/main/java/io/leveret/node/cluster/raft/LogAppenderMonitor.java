@@ -16,23 +16,23 @@ final class LogAppenderMonitor {
     private LogAppenderMonitor() {}
 
     /** Whether this node leads, and one of the voters lacks a sender that works. */
-    static boolean areBroken(RaftServer.Division division) {
-        if (!division.getInfo().isLeader() || !lacksSender(division)) {
+    static boolean hasBrokenAppender(RaftServer.Division division) {
+        if (!division.getInfo().isLeader() || !lacksAppender(division)) {
             return false;
         }
         // Ratis changes the leadership and the voters under this lock, and their senders with them.
         synchronized (division) {
-            return division.getInfo().isLeader() && division.getInfo().isAlive() && lacksSender(division);
+            return division.getInfo().isLeader() && division.getInfo().isAlive() && lacksAppender(division);
         }
     }
 
-    private static boolean lacksSender(RaftServer.Division division) {
-        Set<RaftPeerId> served = RatisInternals.appenders(division)
+    private static boolean lacksAppender(RaftServer.Division division) {
+        Set<RaftPeerId> servedFollowers = RatisInternals.appenders(division)
                 .filter(each -> each.isRunning() && !each.getLeaderState().isFollowerBootstrapping(each.getFollower()))
                 .map(LogAppender::getFollowerId)
                 .collect(Collectors.toSet());
         return division.getRaftConf().getCurrentPeers().stream()
-                .anyMatch(each -> !each.getId().equals(division.getId()) && !served.contains(each.getId()));
+                .anyMatch(each -> !each.getId().equals(division.getId()) && !servedFollowers.contains(each.getId()));
     }
 
     /**
@@ -40,21 +40,21 @@ final class LogAppenderMonitor {
      * entry that the follower has it. But a new leader takes no entry before its first one is committed, so it would wait for ever.
      * That entry is a list of voters. A change of voters would stay half done in the same way.
      */
-    static void repeatVoters(RaftServer.Division division) {
+    static void resendConfiguration(RaftServer.Division division) {
         if (!division.getInfo().isLeader()) {
             return;
         }
-        long last = division.getRaftLog().getNextIndex() - 1;
-        if (last != division.getRaftConf().getLogEntryIndex()) {
+        long lastIndex = division.getRaftLog().getNextIndex() - 1;
+        if (lastIndex != division.getRaftConf().getLogEntryIndex()) {
             return;
         }
         RatisInternals.appenders(division)
-                .filter(each -> each instanceof LogAppenderBase sending && !sending.hasPendingDataRequests())
-                .filter(each -> each.getFollower().getMatchIndex() < last
-                        && division.getRaftLog().getLastCommittedIndex() < last)
+                .filter(each -> each instanceof LogAppenderBase baseAppender && !baseAppender.hasPendingDataRequests())
+                .filter(each -> each.getFollower().getMatchIndex() < lastIndex
+                        && division.getRaftLog().getLastCommittedIndex() < lastIndex)
                 .forEach(each -> {
-                    if (each.getFollower().getNextIndex() > last) {
-                        RatisInternals.sendFrom(each, last);
+                    if (each.getFollower().getNextIndex() > lastIndex) {
+                        RatisInternals.setNextIndex(each, lastIndex);
                     }
                     each.notifyLogAppender();
                 });

@@ -13,19 +13,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class MajorityMonitor {
     private final LocalRaftServer raft;
-    private final BarrierReads reads;
-    private final MajorityState watch;
-    private final BooleanSupplier caughtUp;
+    private final BarrierReads barrierReads;
+    private final MajorityState majorityState;
+    private final BooleanSupplier onCaughtUp;
     private final List<MajorityListener> listeners = new CopyOnWriteArrayList<>();
-    private @Nullable CompletableFuture<@Nullable Void> catchingUp;
+    private @Nullable CompletableFuture<@Nullable Void> catchUpRead;
     private volatile boolean isSuspended;
 
-    /** @param caughtUp called after each such read; returns whether the store had started before, so that listeners are told */
-    MajorityMonitor(LocalRaftServer raft, BarrierReads reads, MajorityState watch, BooleanSupplier caughtUp) {
+    /** @param onCaughtUp called after each such read; returns whether the store had started before, so that listeners are told */
+    MajorityMonitor(
+            LocalRaftServer raft, BarrierReads barrierReads, MajorityState majorityState, BooleanSupplier onCaughtUp) {
         this.raft = raft;
-        this.reads = reads;
-        this.watch = watch;
-        this.caughtUp = caughtUp;
+        this.barrierReads = barrierReads;
+        this.majorityState = majorityState;
+        this.onCaughtUp = onCaughtUp;
     }
 
     void addListener(MajorityListener listener) {
@@ -33,42 +34,42 @@ final class MajorityMonitor {
     }
 
     boolean hasMajority() {
-        return watch.hasMajority();
+        return majorityState.hasMajority();
     }
 
-    void suspend(boolean isSuspendedNow) {
-        isSuspended = isSuspendedNow;
+    void setSuspended(boolean suspended) {
+        isSuspended = suspended;
     }
 
     void step(long now) {
         if (isSuspended) {
-            staySuspended(now);
+            stepWhileSuspended(now);
             return;
         }
         boolean seesLeader = raft.leader() != null;
-        if (watch.isLostBy(now, seesLeader)) {
-            listeners.forEach(MajorityListener::majorityLost);
+        if (majorityState.checkMajorityLost(now, seesLeader)) {
+            listeners.forEach(MajorityListener::onMajorityLost);
         }
-        CompletableFuture<@Nullable Void> read = catchingUp;
+        CompletableFuture<@Nullable Void> read = catchUpRead;
         if (read != null && read.isDone()) {
-            catchingUp = null;
+            catchUpRead = null;
             if (!read.isCompletedExceptionally()) {
-                boolean isFound = watch.isFoundBy(now);
-                if (caughtUp.getAsBoolean() && isFound) {
-                    listeners.forEach(MajorityListener::majorityBack);
+                boolean isRegained = majorityState.recordQuorumRead(now);
+                if (onCaughtUp.getAsBoolean() && isRegained) {
+                    listeners.forEach(MajorityListener::onMajorityRegained);
                 }
             }
-        } else if (read == null && seesLeader && !watch.hasMajority()) {
-            catchingUp = reads.ask(now);
+        } else if (read == null && seesLeader && !majorityState.hasMajority()) {
+            catchUpRead = barrierReads.request(now);
         }
     }
 
-    private void staySuspended(long now) {
-        if (watch.isLeft()) {
-            listeners.forEach(MajorityListener::majorityLost);
+    private void stepWhileSuspended(long now) {
+        if (majorityState.relinquishMajority()) {
+            listeners.forEach(MajorityListener::onMajorityLost);
         }
         // A read that was begun before proves nothing about the time after.
-        catchingUp = null;
+        catchUpRead = null;
         raft.stepDown(now);
     }
 }

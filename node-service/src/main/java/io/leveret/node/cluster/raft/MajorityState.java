@@ -8,13 +8,13 @@ import java.time.Duration;
  * by itself. One thread.
  */
 final class MajorityState {
-    private final long pauseNanos;
-    private long lastSeen;
+    private final long pauseAfterNanos;
+    private long leaderLastSeenAt;
     private volatile boolean hasMajority;
 
     MajorityState(Duration pauseAfter, long now) {
-        this.pauseNanos = pauseAfter.toNanos();
-        this.lastSeen = now;
+        this.pauseAfterNanos = pauseAfter.toNanos();
+        this.leaderLastSeenAt = now;
     }
 
     boolean hasMajority() {
@@ -22,10 +22,10 @@ final class MajorityState {
     }
 
     /** Returns true when this observation ends the membership in a majority. */
-    boolean isLostBy(long now, boolean seesLeader) {
+    boolean checkMajorityLost(long now, boolean seesLeader) {
         if (seesLeader) {
-            lastSeen = now;
-        } else if (hasMajority && now - lastSeen >= pauseNanos) {
+            leaderLastSeenAt = now;
+        } else if (hasMajority && now - leaderLastSeenAt >= pauseAfterNanos) {
             hasMajority = false;
             return true;
         }
@@ -33,17 +33,17 @@ final class MajorityState {
     }
 
     /** This node gives up its membership at once. Returns true when it belonged to a majority. */
-    boolean isLeft() {
-        boolean isLost = hasMajority;
+    boolean relinquishMajority() {
+        boolean hadMajority = hasMajority;
         hasMajority = false;
-        return isLost;
+        return hadMajority;
     }
 
     /** A read that needs a majority succeeded. Returns true when this node had no majority before. */
-    boolean isFoundBy(long now) {
-        lastSeen = now;
-        boolean isFound = !hasMajority;
+    boolean recordQuorumRead(long now) {
+        leaderLastSeenAt = now;
+        boolean isRegained = !hasMajority;
         hasMajority = true;
-        return isFound;
+        return isRegained;
     }
 }

@@ -35,139 +35,146 @@ import java.util.stream.Stream;
  */
 public final class MemberFiles {
     private static final int ROSTER_VERSION = 1;
-    private static final int LEFT_MAX = 16;
+    private static final int MAX_LEFT_CLUSTERS = 16;
 
-    private final Path folder;
-    private final Path roster;
-    private final Path owner;
-    private final Path renaming;
-    private final Path begun;
-    private final Path generation;
-    private final Path forced;
-    private final Path entered;
+    private final Path directory;
+    private final Path rosterFile;
+    private final Path ownerFile;
+    private final Path renameFile;
+    private final Path entryFile;
+    private final Path generationFile;
+    private final Path forcedBootFile;
+    private final Path firstBootFile;
     /** Release 0.3.0 does not start while this file exists. */
-    private final Path outdated;
+    private final Path outdatedMarker;
     /** One level deeper than a log in use, so that neither Ratis nor {@link MetadataDirectory} takes it for one. */
-    final Path formerLog;
+    final Path retiredLog;
 
-    private final Path resetting;
-    private final Path leftClusters;
+    private final Path resetMarker;
+    private final Path leftClustersFile;
 
-    MemberFiles(Path metadata) {
-        folder = metadata;
-        roster = folder.resolve("roster");
-        owner = folder.resolve("owner");
-        renaming = folder.resolve("renaming");
-        begun = folder.resolve("begun");
-        generation = folder.resolve("generation");
-        forced = folder.resolve("forced");
-        entered = folder.resolve("entered");
-        outdated = folder.resolve("outdated");
-        formerLog = folder.resolve("left-behind").resolve("log");
-        resetting = folder.resolveSibling("resetting");
-        leftClusters = folder.resolveSibling("left-clusters");
+    MemberFiles(Path metadataDirectory) {
+        directory = metadataDirectory;
+        rosterFile = directory.resolve("roster");
+        ownerFile = directory.resolve("owner");
+        renameFile = directory.resolve("renaming");
+        entryFile = directory.resolve("begun");
+        generationFile = directory.resolve("generation");
+        forcedBootFile = directory.resolve("forced");
+        firstBootFile = directory.resolve("entered");
+        outdatedMarker = directory.resolve("outdated");
+        retiredLog = directory.resolve("left-behind").resolve("log");
+        resetMarker = directory.resolveSibling("resetting");
+        leftClustersFile = directory.resolveSibling("left-clusters");
     }
 
-    public static MemberFiles in(Path data) {
-        return new MemberFiles(MetadataDirectory.in(data));
+    public static MemberFiles forDataDirectory(Path dataDirectory) {
+        return new MemberFiles(MetadataDirectory.resolve(dataDirectory));
     }
 
-    /** @param groups the folder of the Raft group in each generation */
-    MemberState state(IntFunction<Path> groups) throws IOException {
+    /** @param groupDirectories the folder of the Raft group in each generation */
+    MemberState readState(IntFunction<Path> groupDirectories) throws IOException {
         // In this order, because a running node stores the generation of its cluster before it begins a log.
-        boolean hasLog = MetadataDirectory.hasLog(folder);
-        int own = generation();
+        boolean hasLog = MetadataDirectory.hasLog(directory);
+        int localGeneration = readGeneration();
         LogState log = hasLog ? LogState.FOREIGN : LogState.NONE;
-        if (FileTree.isFolder(groups.apply(own))) {
+        if (FileTree.isDirectory(groupDirectories.apply(localGeneration))) {
             log = hasLog ? LogState.OWN : LogState.UNFORMATTED;
-        } else if (own > 0 && FileTree.exists(StoredLog.configuration(groups.apply(own - 1)))) {
+        } else if (localGeneration > 0
+                && FileTree.exists(StoredLog.configurationFile(groupDirectories.apply(localGeneration - 1)))) {
             log = LogState.PREVIOUS;
         }
-        List<String> order = lines(forced);
-        List<NodeName> forgotten = order.indexOf(String.valueOf(own)) == 0
-                ? order.stream().skip(1).map(NodeName::new).toList()
+        List<String> forcedBootLines = readLines(forcedBootFile);
+        List<NodeName> removedNodes = forcedBootLines.indexOf(String.valueOf(localGeneration)) == 0
+                ? forcedBootLines.stream().skip(1).map(NodeName::new).toList()
                 : null;
         return new MemberState(
-                isResetting(), own, log, entry(), FileTree.exists(formerLog), FileTree.exists(outdated), forgotten);
+                isResetting(),
+                localGeneration,
+                log,
+                readEntry(),
+                FileTree.exists(retiredLog),
+                FileTree.exists(outdatedMarker),
+                removedNodes);
     }
 
     /** Empty for a node that belongs to no cluster. */
     public Optional<Roster> roster() throws IOException {
-        return readRoster(roster);
+        return readRoster(rosterFile);
     }
 
     public void store(Roster cluster) throws IOException {
-        writeRoster(roster, cluster);
+        writeRoster(rosterFile, cluster);
     }
 
     /** @param isJoining false: the node may be one of those that begin the log of a new cluster */
     public void enter(Roster cluster, boolean isJoining) throws IOException {
         if (isJoining) {
-            note(JoinState.JOINING);
-        } else if (roster().isEmpty() && entry() == JoinState.JOINING) {
+            writeEntry(JoinState.JOINING);
+        } else if (roster().isEmpty() && readEntry() == JoinState.JOINING) {
             // That of an interrupted join. The node would wait for ever for the cluster that it is about to found.
-            note(JoinState.NONE);
+            writeEntry(JoinState.NONE);
         }
         store(cluster);
-        noteLeft(cluster.clusterId(), false);
+        recordLeft(cluster.clusterId(), false);
     }
 
     /** An operator takes this node out of its cluster, so it does not return when that cluster calls. */
-    public synchronized void leave(Roster own) throws IOException {
-        noteLeft(own.clusterId(), true);
-        removeClaim(own);
+    public synchronized void leave(Roster localRoster) throws IOException {
+        recordLeft(localRoster.clusterId(), true);
+        removeClaim(localRoster);
     }
 
     /** Whether an operator has taken this node out of a cluster, which may not know that. */
     public boolean hasLeft(String clusterId) throws IOException {
-        return lines(leftClusters).contains(clusterId);
+        return readLines(leftClustersFile).contains(clusterId);
     }
 
-    private synchronized void noteLeft(String clusterId, boolean hasLeft) throws IOException {
-        List<String> ids = new ArrayList<>(lines(leftClusters));
+    private synchronized void recordLeft(String clusterId, boolean hasLeft) throws IOException {
+        List<String> ids = new ArrayList<>(readLines(leftClustersFile));
         if (hasLeft == ids.remove(clusterId)) {
             return;
         }
         if (hasLeft) {
             ids.add(clusterId);
         }
-        Stream<String> last = ids.stream().skip(Math.max(0, ids.size() - LEFT_MAX));
-        write(leftClusters, last.map(each -> each + "\n").collect(Collectors.joining()));
+        Stream<String> mostRecent = ids.stream().skip(Math.max(0, ids.size() - MAX_LEFT_CLUSTERS));
+        write(leftClustersFile, mostRecent.map(each -> each + "\n").collect(Collectors.joining()));
     }
 
     /**
      * The cluster to which the own one must give way. A node that has lost its data folder may have founded a cluster of its
      * own, and learns of the real one only when its former peers call.
      */
-    public synchronized Optional<Roster> claimAgainst(Roster own) throws IOException {
-        return readRoster(claim(own));
+    public synchronized Optional<Roster> claimAgainst(Roster localRoster) throws IOException {
+        return readRoster(claimFile(localRoster));
     }
 
     /** Notes a claim, unless an operator has taken this node out of that cluster. @return whether it is noted */
-    public synchronized boolean addClaim(Roster own, Roster other, NodeName caller) throws IOException {
-        if (hasLeft(other.clusterId()) || !own.mustYieldTo(other, caller)) {
+    public synchronized boolean addClaim(Roster localRoster, Roster other, NodeName caller) throws IOException {
+        if (hasLeft(other.clusterId()) || !localRoster.mustYieldTo(other, caller)) {
             return false;
         }
-        writeRoster(claim(own), other);
+        writeRoster(claimFile(localRoster), other);
         return true;
     }
 
     /** An operator wants the own cluster to go on, whatever the other one says. @return whether there was a claim */
-    public synchronized boolean rejectClaim(Roster own) throws IOException {
-        Optional<Roster> other = claimAgainst(own);
+    public synchronized boolean rejectClaim(Roster localRoster) throws IOException {
+        Optional<Roster> other = claimAgainst(localRoster);
         if (other.isPresent()) {
-            noteLeft(other.get().clusterId(), true);
-            removeClaim(own);
+            recordLeft(other.get().clusterId(), true);
+            removeClaim(localRoster);
         }
         return other.isPresent();
     }
 
-    public synchronized void removeClaim(Roster own) throws IOException {
-        delete(claim(own));
+    public synchronized void removeClaim(Roster localRoster) throws IOException {
+        delete(claimFile(localRoster));
     }
 
-    private Path claim(Roster own) {
-        return folder.resolveSibling("claim-" + own.clusterId());
+    private Path claimFile(Roster localRoster) {
+        return directory.resolveSibling("claim-" + localRoster.clusterId());
     }
 
     /**
@@ -178,132 +185,135 @@ public final class MemberFiles {
     public record Owner(NodeName node, String listener) {}
 
     /** Empty when no owner is stored, or the file is damaged. */
-    public Optional<Owner> owner() throws IOException {
+    public Optional<Owner> readOwner() throws IOException {
         try {
-            return read(owner, in -> new Owner(new NodeName(in.getText()), in.getText()));
+            return read(ownerFile, in -> new Owner(new NodeName(in.getText()), in.getText()));
         } catch (CodecException e) {
             return Optional.empty();
         }
     }
 
-    public void store(Owner user) throws IOException {
-        writeTexts(owner, user.node().value(), user.listener());
+    public void store(Owner newOwner) throws IOException {
+        writeStrings(ownerFile, newOwner.node().value(), newOwner.listener());
     }
 
     /** The order to give a node another name: see {@link NodeRenamer}. */
     public record RenameRequest(NodeName from, NodeName to) {}
 
-    public Optional<RenameRequest> newName() throws IOException {
+    public Optional<RenameRequest> readRenameRequest() throws IOException {
         try {
-            return read(renaming, in -> new RenameRequest(new NodeName(in.getText()), new NodeName(in.getText())));
+            return read(renameFile, in -> new RenameRequest(new NodeName(in.getText()), new NodeName(in.getText())));
         } catch (CodecException e) {
-            throw new IOException(renaming + " is corrupt. Restore it from a backup, or reset the node", e);
+            throw new IOException(renameFile + " is corrupt. Restore it from a backup, or reset the node", e);
         }
     }
 
-    void store(RenameRequest order) throws IOException {
-        writeTexts(renaming, order.from().value(), order.to().value());
+    void store(RenameRequest request) throws IOException {
+        writeStrings(renameFile, request.from().value(), request.to().value());
     }
 
     /** The order is carried out, or withdrawn. */
-    public void removeNewName() throws IOException {
-        delete(renaming);
+    public void removeRenameRequest() throws IOException {
+        delete(renameFile);
     }
 
     /** From here on no start uses a part of the data. */
-    public void beginReset() throws IOException {
-        write(resetting, "");
+    public void startReset() throws IOException {
+        write(resetMarker, "");
     }
 
     /** As {@link MemberState#isResetting}, also when the other files are damaged. */
     public boolean isResetting() throws IOException {
-        return FileTree.exists(resetting);
+        return FileTree.exists(resetMarker);
     }
 
-    public void endReset() throws IOException {
-        delete(resetting);
+    public void finishReset() throws IOException {
+        delete(resetMarker);
     }
 
-    private JoinState entry() throws IOException {
-        String content = text(begun).orElse("");
+    private JoinState readEntry() throws IOException {
+        String content = readText(entryFile).orElse("");
         return Stream.of(JoinState.values())
-                .filter(each -> content.equals(word(each)))
+                .filter(entry -> content.equals(toFileContent(entry)))
                 .findAny()
                 .orElse(JoinState.NONE);
     }
 
-    void note(JoinState entry) throws IOException {
-        if (entry == JoinState.NONE) {
-            delete(begun);
+    void writeEntry(JoinState joinState) throws IOException {
+        if (joinState == JoinState.NONE) {
+            delete(entryFile);
         } else {
-            FileTree.createFolders(folder);
-            write(begun, word(entry));
+            FileTree.createDirectories(directory);
+            write(entryFile, toFileContent(joinState));
         }
     }
 
-    private static String word(JoinState entry) {
-        return entry.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    private static String toFileContent(JoinState joinState) {
+        return joinState.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    int generation() throws IOException {
+    int readGeneration() throws IOException {
         try {
-            return Integer.parseInt(text(generation).orElse("0").strip());
+            return Integer.parseInt(readText(generationFile).orElse("0").strip());
         } catch (NumberFormatException e) {
-            throw new IOException("the generation file in " + folder + " is corrupt", e);
+            throw new IOException("the generation file in " + directory + " is corrupt", e);
         }
     }
 
     /** A node without a log takes the generation of its cluster. The order of an interrupted force_boot must not count in that. */
-    void adopt(int found) throws IOException {
-        delete(forced);
-        write(generation, found + "\n");
+    void adoptGeneration(int clusterGeneration) throws IOException {
+        delete(forcedBootFile);
+        write(generationFile, clusterGeneration + "\n");
     }
 
     /** The order counts only with its generation, so a crash between the two files forces nothing. */
-    void orderForcedStart(Collection<NodeName> forgotten) throws IOException {
-        int next = generation() + 1;
-        write(forced, next + forgotten.stream().map(each -> "\n" + each.value()).collect(Collectors.joining()));
-        write(generation, next + "\n");
+    void requestForcedBoot(Collection<NodeName> removedNodes) throws IOException {
+        int nextGeneration = readGeneration() + 1;
+        write(
+                forcedBootFile,
+                nextGeneration
+                        + removedNodes.stream().map(node -> "\n" + node.value()).collect(Collectors.joining()));
+        write(generationFile, nextGeneration + "\n");
     }
 
     /** The node leads all queues that it has. */
-    public void endForcedStart() throws IOException {
-        delete(forced);
+    public void finishForcedBoot() throws IOException {
+        delete(forcedBootFile);
     }
 
     /** See {@link MemberState#isOutdated}. */
-    void noteOutdated() throws IOException {
-        write(outdated, "");
+    void markOutdated() throws IOException {
+        write(outdatedMarker, "");
     }
 
     /**
      * Makes the next start of a closed store join as a learner, so that it does not vote with this log. The node keeps its
      * journal and its store id, and {@code ReplicaRetentionPolicy} merges its replicas.
      */
-    public void giveUpLog(Path group) throws IOException {
-        noteOutdated();
-        if (FileTree.exists(formerLog)) {
-            discard(group);
+    public void retireLog(Path groupDirectory) throws IOException {
+        markOutdated();
+        if (FileTree.exists(retiredLog)) {
+            discard(groupDirectory);
         } else {
-            move(group, formerLog);
+            move(groupDirectory, retiredLog);
         }
         // Last, because beside a log this word would make a learner a voter.
-        note(JoinState.JOINING);
+        writeEntry(JoinState.JOINING);
     }
 
     /** For a forced start of a node that has not caught up. A part of the new log would not name all its queues. */
-    void takeBackLog(Path group) throws IOException {
-        if (FileTree.exists(formerLog)) {
-            discard(group);
-            move(formerLog, group);
+    void restoreRetiredLog(Path groupDirectory) throws IOException {
+        if (FileTree.exists(retiredLog)) {
+            discard(groupDirectory);
+            move(retiredLog, groupDirectory);
         }
     }
 
     /** The node has the metadata of its cluster. Called at each start, before a replica changes. */
-    public void caughtUp() throws IOException {
-        if (FileTree.exists(formerLog)) {
-            noteOutdated();
-            discard(formerLog);
+    public void onCaughtUp() throws IOException {
+        if (FileTree.exists(retiredLog)) {
+            markOutdated();
+            discard(retiredLog);
         }
     }
 
@@ -311,32 +321,34 @@ public final class MemberFiles {
     private record FirstBoot(long generation, long boot) {}
 
     /** The cluster has recorded this boot. Called at each start, before the node serves clients. */
-    public void recorded(long boot) throws IOException {
-        delete(outdated);
-        if (entered().generation() != generation()) {
+    public void onBootRecorded(long boot) throws IOException {
+        delete(outdatedMarker);
+        if (readFirstBoot().generation() != readGeneration()) {
             RecordWriter out = new RecordWriter();
-            out.putVar(generation());
-            out.putVar(boot);
-            new AtomicFile(entered).write(out.sealed());
+            out.putVarint(readGeneration());
+            out.putVarint(boot);
+            new AtomicFile(firstBootFile).write(out.finishWithChecksum());
         }
     }
 
     /** Whether this node has served after another forced start than the cluster's, so that both may have used the same ids. */
-    public boolean hasOtherHistory(MajorityReport cluster) throws IOException {
-        return cluster.storeId() != null && cluster.boot() < entered().boot();
+    public boolean hasDivergedFrom(MajorityReport cluster) throws IOException {
+        return cluster.storeId() != null && cluster.boot() < readFirstBoot().boot();
     }
 
-    private FirstBoot entered() throws IOException {
+    private FirstBoot readFirstBoot() throws IOException {
         try {
-            return read(entered, in -> new FirstBoot(in.getVar(), in.getVar())).orElse(new FirstBoot(0, 0));
+            return read(firstBootFile, in -> new FirstBoot(in.getVarint(), in.getVarint()))
+                    .orElse(new FirstBoot(0, 0));
         } catch (CodecException e) {
-            throw new IOException(entered + " is corrupt. Delete it, unless several nodes were forced to start", e);
+            throw new IOException(
+                    firstBootFile + " is corrupt. Delete it, unless several nodes were forced to start", e);
         }
     }
 
     /** Renames first, so that no start finds half a log. */
     private void discard(Path log) throws IOException {
-        Path discarded = formerLog.resolveSibling("discarded");
+        Path discarded = retiredLog.resolveSibling("discarded");
         FileTree.delete(discarded);
         move(log, discarded);
         FileTree.delete(discarded);
@@ -344,10 +356,10 @@ public final class MemberFiles {
 
     private void move(Path from, Path to) throws IOException {
         if (FileTree.exists(from)) {
-            Path aside = FileTree.createFolders(parent(formerLog));
+            Path retiredLogParent = FileTree.createDirectories(parent(retiredLog));
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-            AtomicFile.fsyncFolder(aside);
-            AtomicFile.fsyncFolder(folder);
+            AtomicFile.fsyncDirectory(retiredLogParent);
+            AtomicFile.fsyncDirectory(directory);
         }
     }
 
@@ -360,14 +372,14 @@ public final class MemberFiles {
                 }
                 String clusterId = in.getText();
                 List<MemberAddress> members = new ArrayList<>();
-                for (int left = in.getCount(); left > 0; left--) {
+                for (int remaining = in.getCount(); remaining > 0; remaining--) {
                     members.add(MemberAddress.parse(in.getText()));
                 }
                 in.expectEnd();
                 return new Roster(clusterId, members);
             });
         } catch (IllegalArgumentException e) {
-            FormatVersionCheck.refuseIfUnknown(file, e);
+            FormatVersionCheck.throwIfUnknownFormat(file, e);
             throw new IOException("the file " + file + " is corrupt (" + e.getMessage()
                     + "). Copy it from another node of the cluster");
         }
@@ -377,27 +389,27 @@ public final class MemberFiles {
         RecordWriter out = new RecordWriter();
         out.putByte(ROSTER_VERSION);
         out.putText(cluster.clusterId());
-        out.putVar(cluster.members().size());
-        cluster.members().forEach(each -> out.putText(each.toString()));
-        FileTree.createFolders(parent(file));
-        new AtomicFile(file).write(out.sealed());
+        out.putVarint(cluster.members().size());
+        cluster.members().forEach(address -> out.putText(address.toString()));
+        FileTree.createDirectories(parent(file));
+        new AtomicFile(file).write(out.finishWithChecksum());
     }
 
     private static <T> Optional<T> read(Path file, Function<RecordReader, T> decoder) throws IOException {
-        return new AtomicFile(file).read().map(RecordReader::ofSealed).map(decoder);
+        return new AtomicFile(file).read().map(RecordReader::ofChecksummed).map(decoder);
     }
 
-    private static void writeTexts(Path file, String... texts) throws IOException {
+    private static void writeStrings(Path file, String... values) throws IOException {
         RecordWriter out = new RecordWriter();
-        Stream.of(texts).forEach(out::putText);
-        new AtomicFile(file).write(out.sealed());
+        Stream.of(values).forEach(out::putText);
+        new AtomicFile(file).write(out.finishWithChecksum());
     }
 
-    private static List<String> lines(Path file) throws IOException {
-        return text(file).orElse("").lines().toList();
+    private static List<String> readLines(Path file) throws IOException {
+        return readText(file).orElse("").lines().toList();
     }
 
-    private static Optional<String> text(Path file) throws IOException {
+    private static Optional<String> readText(Path file) throws IOException {
         return new AtomicFile(file).read().map(bytes -> new String(bytes, StandardCharsets.UTF_8));
     }
 
@@ -407,7 +419,7 @@ public final class MemberFiles {
 
     private static void delete(Path file) throws IOException {
         if (Files.deleteIfExists(file)) {
-            AtomicFile.fsyncFolder(parent(file));
+            AtomicFile.fsyncDirectory(parent(file));
         }
     }
 

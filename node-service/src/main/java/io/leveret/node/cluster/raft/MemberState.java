@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
  * see docs/internals/membership.md. Pure.
  *
  * @param generation of the cluster; a forced start raises it
- * @param hasFormerLog the node has given up a log, which still describes its journal
+ * @param hasRetiredLog the node has given up a log, which still describes its journal
  * @param isOutdated the cluster went on without this folder, and has not recorded the node as up since
- * @param forced the nodes to forget, from the order of a forced start until that is done; otherwise null
+ * @param forcedBootRemovals the nodes to forget, from the order of a forced start until that is done; otherwise null
  */
 public record MemberState(
         boolean isResetting,
         int generation,
         LogState log,
-        JoinState entry,
-        boolean hasFormerLog,
+        JoinState joinState,
+        boolean hasRetiredLog,
         boolean isOutdated,
-        @Nullable List<NodeName> forced) {
+        @Nullable List<NodeName> forcedBootRemovals) {
 
     /** The Raft log in the folder. */
     public enum LogState {
@@ -71,26 +71,26 @@ public record MemberState(
             return Stage.RESETTING;
         }
         if (log == LogState.OWN || log == LogState.UNFORMATTED) {
-            return entry == JoinState.EMPTY ? Stage.LEARNER : Stage.VOTER;
+            return joinState == JoinState.EMPTY ? Stage.LEARNER : Stage.VOTER;
         }
-        if (log == LogState.PREVIOUS || (forced != null && hasFormerLog)) {
+        if (log == LogState.PREVIOUS || (forcedBootRemovals != null && hasRetiredLog)) {
             return Stage.FORCING;
         }
         if (log == LogState.FOREIGN) {
             return Stage.FOREIGN;
         }
-        if (entry == JoinState.LOST) {
+        if (joinState == JoinState.LOST) {
             return Stage.LOST;
         }
-        if (hasFormerLog) {
+        if (hasRetiredLog) {
             return Stage.RETURNING;
         }
-        return entry == JoinState.JOINING || entry == JoinState.EMPTY ? Stage.JOINING : Stage.NEW;
+        return joinState == JoinState.JOINING || joinState == JoinState.EMPTY ? Stage.JOINING : Stage.NEW;
     }
 
     /** Whether the peers must be asked before the log votes. A node that still joins need not be known to anybody. */
     public boolean needsAdmission() {
-        return stage() == Stage.VOTER && forced == null;
+        return stage() == Stage.VOTER && forcedBootRemovals == null;
     }
 
     /** Whether the node has begun a Raft log, in any cluster. */
@@ -105,11 +105,11 @@ public record MemberState(
 
     /** Whether the node has messages, and waits for the metadata that describes them. */
     public boolean awaitsLog() {
-        return !isResetting && !hasLog() && (entry == JoinState.LOST || hasFormerLog);
+        return !isResetting && !hasLog() && (joinState == JoinState.LOST || hasRetiredLog);
     }
 
     /** Whether the replicas of this node may differ from what the metadata of its cluster says of them. */
     public boolean isReturning() {
-        return isOutdated || hasFormerLog;
+        return isOutdated || hasRetiredLog;
     }
 }

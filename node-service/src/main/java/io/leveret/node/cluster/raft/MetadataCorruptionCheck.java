@@ -27,42 +27,42 @@ final class MetadataCorruptionCheck {
      * @param boot tells the new folder from those of earlier times
      * @throws IOException when this node is the only voter, so that nobody else has the metadata
      */
-    static void setAside(MetadataSettings settings, long boot) throws IOException {
-        Path group = settings.group(settings.state().generation());
-        String damage = Files.isDirectory(group) ? find(group) : null;
-        if (damage == null) {
+    static void setAsideIfCorrupt(MetadataSettings settings, long boot) throws IOException {
+        Path groupDirectory = settings.groupDirectory(settings.readState().generation());
+        String corruption = Files.isDirectory(groupDirectory) ? findCorruption(groupDirectory) : null;
+        if (corruption == null) {
             return;
         }
         if (settings.voters().size() == 1) {
-            throw new IOException("the metadata of this node is corrupt, and no other node has it: " + damage
+            throw new IOException("the metadata of this node is corrupt, and no other node has it: " + corruption
                     + ". Restore the directory " + settings.folder()
                     + " from a backup. Without it all definitions are lost, and the messages of all queues with them");
         }
-        Path aside = settings.folder().resolveSibling("metadata-damaged-" + boot);
-        settings.files().note(MemberState.JoinState.LOST);
-        Files.move(group, aside, StandardCopyOption.ATOMIC_MOVE);
-        AtomicFile.fsyncFolder(settings.folder());
+        Path setAsideDirectory = settings.folder().resolveSibling("metadata-damaged-" + boot);
+        settings.files().writeEntry(MemberState.JoinState.LOST);
+        Files.move(groupDirectory, setAsideDirectory, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.fsyncDirectory(settings.folder());
         LOG.error(
                 "the metadata of this node is corrupt: {}. It was moved to {}."
                         + " This node will fetch the metadata from the other nodes once a majority of them is"
                         + " running",
-                damage,
-                aside);
+                corruption,
+                setAsideDirectory);
     }
 
     /** The damaged file, and what is wrong with it; null when everything is readable. */
-    private static @Nullable String find(Path group) throws IOException {
+    private static @Nullable String findCorruption(Path groupDirectory) throws IOException {
         try {
-            StoredLog.forEach(group, entry -> {});
+            StoredLog.forEach(groupDirectory, entry -> {});
         } catch (IOException e) {
             return e.getMessage();
         }
-        Path snapshot = StoredLog.snapshot(group);
+        Path snapshot = StoredLog.latestSnapshot(groupDirectory);
         if (snapshot != null) {
             try {
                 SnapshotCodec.decode(Files.readAllBytes(snapshot));
             } catch (CodecException e) {
-                FormatVersionCheck.refuseIfUnknown(snapshot, e);
+                FormatVersionCheck.throwIfUnknownFormat(snapshot, e);
                 return snapshot + ": " + e.getMessage();
             }
         }

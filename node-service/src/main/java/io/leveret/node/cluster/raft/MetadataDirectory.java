@@ -23,28 +23,28 @@ public final class MetadataDirectory {
     private MetadataDirectory() {}
 
     /** The folder in the data folder of a node. */
-    public static Path in(Path data) {
-        return data.resolve("metadata");
+    public static Path resolve(Path dataDirectory) {
+        return dataDirectory.resolve("metadata");
     }
 
     /** Whether the node has begun a Raft log, in any cluster. */
-    public static boolean hasLog(Path folder) throws IOException {
-        return !groups(folder).isEmpty();
+    public static boolean hasLog(Path directory) throws IOException {
+        return !listGroups(directory).isEmpty();
     }
 
     /** The folders of Raft groups in a folder. */
-    static List<Path> groups(Path folder) throws IOException {
+    static List<Path> listGroups(Path directory) throws IOException {
         List<Path> groups = new ArrayList<>();
-        for (Path each : StoredLog.list(folder)) {
-            if (isGroup(each)) {
-                groups.add(each);
+        for (Path path : StoredLog.list(directory)) {
+            if (isGroup(path)) {
+                groups.add(path);
             }
         }
         return groups;
     }
 
     private static boolean isGroup(Path path) throws IOException {
-        return FileTree.isFolder(path) && FileTree.isFolder(path.resolve("current"));
+        return FileTree.isDirectory(path) && FileTree.isDirectory(path.resolve("current"));
     }
 
     /**
@@ -52,13 +52,13 @@ public final class MetadataDirectory {
      *
      * @throws UnknownFormatException when another release has written one
      */
-    public static void checkVersions(Path folder) throws IOException {
-        for (Path each : FileTree.list(folder)) {
-            if (isGroup(each)) {
-                checkImage(StoredLog.snapshot(each));
-                checkLog(each);
-            } else if (each.toString().endsWith(".image")) {
-                checkImage(each);
+    public static void checkVersions(Path directory) throws IOException {
+        for (Path path : FileTree.list(directory)) {
+            if (isGroup(path)) {
+                checkImage(StoredLog.latestSnapshot(path));
+                checkLog(path);
+            } else if (path.toString().endsWith(".image")) {
+                checkImage(path);
             }
         }
     }
@@ -69,7 +69,7 @@ public final class MetadataDirectory {
                 SnapshotCodec.decode(Files.readAllBytes(file));
             }
         } catch (CodecException e) {
-            FormatVersionCheck.refuseIfUnknown(String.valueOf(file), e);
+            FormatVersionCheck.throwIfUnknownFormat(String.valueOf(file), e);
         }
     }
 
@@ -77,7 +77,7 @@ public final class MetadataDirectory {
         try {
             StoredLog.forEachWithCommands(group, CommandCodec::ungroup);
         } catch (CodecException e) {
-            FormatVersionCheck.refuseIfUnknown("the Raft log in " + group, e);
+            FormatVersionCheck.throwIfUnknownFormat("the Raft log in " + group, e);
         } catch (IOException e) {
             LOG.debug("a part of the Raft log is corrupt, so its version is not known: {}", Causes.describe(e));
         }
@@ -87,8 +87,8 @@ public final class MetadataDirectory {
      * Refuses the log of another Raft group. The node would begin an empty log beside it, and then drop the messages of
      * all queues, because that log names none.
      */
-    static void refuseForeign(MetadataSettings settings) throws IOException {
-        if (settings.state().stage() == MemberState.Stage.FOREIGN) {
+    static void rejectForeignLog(MetadataSettings settings) throws IOException {
+        if (settings.readState().stage() == MemberState.Stage.FOREIGN) {
             throw new IOException(
                     "the data in " + settings.folder() + " belongs to a cluster with another secret. Start the"
                             + " node with the secret or cookie that it had before, or with an empty data directory."

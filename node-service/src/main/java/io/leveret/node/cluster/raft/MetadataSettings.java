@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param listenAddress the local address that the Raft server listens on
  * @param folder the folder for the log and the snapshots; nothing else may use it
  * @param clusterName derived from the secret, so nodes with different secrets never form a cluster
- * @param electionMin minimum election time-out; the maximum is twice as long
+ * @param minElectionTimeout minimum election time-out; the maximum is twice as long
  * @param pauseAfter time without a majority after which the listeners are notified
- * @param proposalDeadline time after which a proposal or an up-to-date read fails
+ * @param proposalTimeout time after which a proposal or an up-to-date read fails
  * @param snapshotEntries number of log entries between two snapshots
  * @param tls null: without TLS
  */
@@ -31,20 +31,20 @@ public record MetadataSettings(
         String listenAddress,
         Path folder,
         String clusterName,
-        Duration electionMin,
+        Duration minElectionTimeout,
         Duration pauseAfter,
-        Duration proposalDeadline,
+        Duration proposalTimeout,
         long snapshotEntries,
         @Nullable TlsMaterial tls) {
-    private static final Duration ELECTION_MIN = Duration.ofSeconds(1);
-    private static final Duration PROPOSAL_DEADLINE = Duration.ofSeconds(15);
+    private static final Duration MIN_ELECTION_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(15);
     private static final long SNAPSHOT_ENTRIES = 20_000;
 
     /** A node with a vote and its address. The host name is resolved for each connection. */
     public record Voter(NodeName node, String host, int port) {}
 
     public MetadataSettings {
-        if (voters.stream().filter(each -> each.node().equals(node)).count() != 1) {
+        if (voters.stream().filter(voter -> voter.node().equals(node)).count() != 1) {
             throw new IllegalArgumentException("the initial members must name " + node + " exactly once");
         }
     }
@@ -54,18 +54,18 @@ public record MetadataSettings(
             NodeName node,
             List<Voter> voters,
             String listenAddress,
-            Path folder,
+            Path directory,
             String clusterName,
             Duration pauseAfter) {
         return new MetadataSettings(
                 node,
                 List.copyOf(voters),
                 listenAddress,
-                folder,
+                directory,
                 clusterName,
-                ELECTION_MIN,
+                MIN_ELECTION_TIMEOUT,
                 pauseAfter,
-                PROPOSAL_DEADLINE,
+                PROPOSAL_TIMEOUT,
                 SNAPSHOT_ENTRIES,
                 null);
     }
@@ -75,12 +75,12 @@ public record MetadataSettings(
     }
 
     /** What the folder says now. */
-    public MemberState state() throws IOException {
-        return files().state(this::group);
+    public MemberState readState() throws IOException {
+        return files().readState(this::groupDirectory);
     }
 
     /** The folder of the Raft group in a generation of the cluster. */
-    public Path group(int generation) {
+    public Path groupDirectory(int generation) {
         return folder.resolve(groupId(clusterName, generation).getUuid().toString());
     }
 
@@ -90,19 +90,19 @@ public record MetadataSettings(
     }
 
     /** The folder of the log that describes the journal. */
-    Path log() throws IOException {
-        MemberState state = state();
-        return state.hasFormerLog() ? files().formerLog : group(state.logGeneration());
+    Path logDirectory() throws IOException {
+        MemberState state = readState();
+        return state.hasRetiredLog() ? files().retiredLog : groupDirectory(state.logGeneration());
     }
 
     /** Maximum election time-out. */
-    Duration electionMax() {
-        return electionMin.multipliedBy(2);
+    Duration maxElectionTimeout() {
+        return minElectionTimeout.multipliedBy(2);
     }
 
-    Voter self() {
+    Voter localVoter() {
         return voters.stream()
-                .filter(each -> each.node().equals(node))
+                .filter(voter -> voter.node().equals(node))
                 .findFirst()
                 .orElseThrow();
     }

@@ -59,32 +59,33 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** Hears of changes of the image, on the applying thread. */
     interface Listener {
         /** @return answers the proposer; it runs when the whole entry is applied */
-        Runnable applied(LogPosition entry, ProposalId op, Outcome outcome, ClusterDelta delta, ClusterImage image);
+        Runnable onCommandApplied(
+                LogPosition entry, ProposalId proposalId, Outcome outcome, ClusterDelta delta, ClusterImage image);
 
         /** All commands of this entry are applied. */
-        void reached(LogPosition entry);
+        void onEntryApplied(LogPosition entry);
 
-        void reloaded(LogPosition at, ClusterImage image);
+        void onSnapshotLoaded(LogPosition position, ClusterImage image);
 
         /** Ratis ended this node's membership in the group without a request. */
-        void closedByItself();
+        void onUnexpectedClose();
 
         /** A leader was elected, or this node has become ready to lead. Any thread. */
-        void elected();
+        void onLeaderElected();
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
-    private final Listener applier;
-    private final FaultHandler faults;
+    private final Listener listener;
+    private final FaultHandler faultHandler;
     private volatile ClusterImage image = ClusterImage.EMPTY;
     private volatile boolean hasSnapshot;
-    private volatile @Nullable RaftStorageDirectory folders;
+    private volatile @Nullable RaftStorageDirectory storageDirectory;
 
-    MetadataStateMachine(Listener applier, FaultHandler faults) {
-        this.applier = applier;
-        this.faults = faults;
+    MetadataStateMachine(Listener listener, FaultHandler faultHandler) {
+        this.listener = listener;
+        this.faultHandler = faultHandler;
     }
 
     ClusterImage image() {
@@ -99,23 +100,23 @@ final class MetadataStateMachine extends BaseStateMachine {
                         () -> {
                             super.initialize(server, groupId, raftStorage);
                             removeFailedInstalls(raftStorage.getStorageDir().getTmpDir());
-                            folders = raftStorage.getStorageDir();
+                            storageDirectory = raftStorage.getStorageDir();
                             restoreDigests(raftStorage.getStorageDir().getStateMachineDir());
                             storage.init(raftStorage);
-                            RaftFsyncs.recovered(raftStorage.getStorageDir());
+                            RaftFsyncs.fsyncBeforeRecovery(raftStorage.getStorageDir());
 
                             load(raftStorage.getStorageDir().getStateMachineDir());
                         },
                         IOException.class);
     }
 
-    private static void removeFailedInstalls(File folder) throws IOException {
-        if (!FileTree.isFolder(folder.toPath())) {
+    private static void removeFailedInstalls(File directory) throws IOException {
+        if (!FileTree.isDirectory(directory.toPath())) {
             return;
         }
-        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(folder.toPath(), "snapshot-*")) {
-            for (Path each : leftovers) {
-                FileTree.delete(each);
+        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(directory.toPath(), "snapshot-*")) {
+            for (Path path : leftovers) {
+                FileTree.delete(path);
             }
         }
     }
@@ -124,8 +125,8 @@ final class MetadataStateMachine extends BaseStateMachine {
      * A node may stop between a snapshot and its digest. Ratis would prefer an older snapshot then, which the log may no
      * longer reach. A snapshot has a checksum of its own, so the digest can be written again.
      */
-    private static void restoreDigests(File folder) {
-        for (File each : Objects.requireNonNullElse(folder.listFiles(), new File[0])) {
+    private static void restoreDigests(File directory) {
+        for (File each : Objects.requireNonNullElse(directory.listFiles(), new File[0])) {
             if (SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(each.getName()).matches()
                     && !MD5FileUtil.getDigestFileForFile(each).exists()) {
                 MD5FileUtil.computeAndSaveMd5ForFile(each);
@@ -133,10 +134,10 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
     }
 
-    private void load(File folder) throws IOException {
+    private void load(File directory) throws IOException {
         SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
         if (snapshot == null) {
-            refuseUnreadableSnapshots(folder);
+            failIfUnreadableSnapshots(directory);
             return;
         }
         hasSnapshot = true;
@@ -144,22 +145,22 @@ final class MetadataStateMachine extends BaseStateMachine {
         try {
             image = SnapshotCodec.decode(Files.readAllBytes(path));
         } catch (CodecException e) {
-            FormatVersionCheck.refuseIfUnknown(path, e);
+            FormatVersionCheck.throwIfUnknownFormat(path, e);
             throw new IOException("the metadata snapshot " + path + " is corrupt", e);
         }
 
         setLastAppliedTermIndex(snapshot.getTermIndex());
-        applier.reloaded(point(snapshot.getTermIndex()), image);
+        listener.onSnapshotLoaded(toPosition(snapshot.getTermIndex()), image);
     }
 
     /**
      * Ratis ignores a snapshot that it cannot read, and would start from a log that no longer reaches back far enough.
      */
-    private static void refuseUnreadableSnapshots(File folder) throws IOException {
-        String[] files = folder.list((parent, name) ->
+    private static void failIfUnreadableSnapshots(File directory) throws IOException {
+        String[] files = directory.list((parent, name) ->
                 SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(name).matches());
         if (files == null || files.length > 0) {
-            throw new IOException("cannot read the metadata snapshots in " + folder);
+            throw new IOException("cannot read the metadata snapshots in " + directory);
         }
     }
 
@@ -167,9 +168,9 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         try {
-            RaftFsyncs.received(Objects.requireNonNull(folders));
+            RaftFsyncs.fsyncReceivedSnapshot(Objects.requireNonNull(storageDirectory));
         } catch (IOException e) {
-            faults.fatal("cannot fsync the metadata snapshot from the Raft leader", e);
+            faultHandler.onFatalError("cannot fsync the metadata snapshot from the Raft leader", e);
             throw new UncheckedIOException(e);
         }
         if (getLifeCycleState() == LifeCycle.State.RUNNING) {
@@ -180,8 +181,8 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
-        File folder = storage.getSnapshotFile(0, 0).getParentFile();
-        load(folder);
+        File directory = storage.getSnapshotFile(0, 0).getParentFile();
+        load(directory);
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -217,47 +218,49 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     @SuppressWarnings("IllegalCatch") // Ratis would only close the group, as if the cluster had forgotten this node
     public CompletableFuture<Message> applyTransaction(TransactionContext context) {
-        TermIndex at = TermIndex.valueOf(context.getLogEntry());
+        TermIndex termIndex = TermIndex.valueOf(context.getLogEntry());
         try {
-            return apply(at, context.getLogEntry().getStateMachineLogEntry().getLogData());
+            return apply(
+                    termIndex, context.getLogEntry().getStateMachineLogEntry().getLogData());
         } catch (RuntimeException | Error e) {
-            String why = e instanceof CodecException ? " cannot be read" : " cannot be applied on this node";
-            faults.fatal("metadata log entry " + at + why, e);
+            String problem = e instanceof CodecException ? " cannot be read" : " cannot be applied on this node";
+            faultHandler.onFatalError("metadata log entry " + termIndex + problem, e);
             throw e;
         }
     }
 
-    private CompletableFuture<Message> apply(TermIndex at, ByteString data) {
+    private CompletableFuture<Message> apply(TermIndex termIndex, ByteString data) {
         if (data.isEmpty()) {
             // A caller waits for the entry before this one: see LocalRaftServer.nudge.
-            updateLastAppliedTermIndex(at);
+            updateLastAppliedTermIndex(termIndex);
             return CompletableFuture.completedFuture(Message.EMPTY);
         }
-        List<Runnable> answers = new ArrayList<>();
-        for (Proposal each : CommandCodec.ungroup(data.toByteArray())) {
+        List<Runnable> completions = new ArrayList<>();
+        for (Proposal proposal : CommandCodec.ungroup(data.toByteArray())) {
             // Each command needs an index of its own, because that names the queue or replica which it makes.
-            ClusterImage.Applied applied =
-                    image.apply(Math.max(at.getIndex(), image.index() + 1), each.op(), each.command());
+            ClusterImage.Applied applied = image.apply(
+                    Math.max(termIndex.getIndex(), image.index() + 1), proposal.proposalId(), proposal.command());
             image = applied.image();
-            if (applied.fault() != null) {
-                String kind = each.command().getClass().getSimpleName();
+            if (applied.error() != null) {
+                String commandType = proposal.command().getClass().getSimpleName();
                 LOG.error(
                         "metadata command {} in log entry {} failed with an internal error, and has no effect on any node",
-                        kind,
-                        at,
-                        applied.fault());
+                        commandType,
+                        termIndex,
+                        applied.error());
             }
-            answers.add(applier.applied(point(at), each.op(), applied.outcome(), applied.delta(), applied.image()));
+            completions.add(listener.onCommandApplied(
+                    toPosition(termIndex), proposal.proposalId(), applied.outcome(), applied.delta(), applied.image()));
         }
-        updateLastAppliedTermIndex(at);
-        applier.reached(point(at));
-        answers.forEach(Runnable::run);
+        updateLastAppliedTermIndex(termIndex);
+        listener.onEntryApplied(toPosition(termIndex));
+        completions.forEach(Runnable::run);
         return CompletableFuture.completedFuture(
-                Message.valueOf(ByteString.copyFrom(point(at).bytes())));
+                Message.valueOf(ByteString.copyFrom(toPosition(termIndex).encode())));
     }
 
-    private LogPosition point(TermIndex at) {
-        return new LogPosition(image.generation(), at.getTerm(), at.getIndex());
+    private LogPosition toPosition(TermIndex termIndex) {
+        return new LogPosition(image.generation(), termIndex.getTerm(), termIndex.getIndex());
     }
 
     /** A barrier. When Ratis calls this, the node has applied everything that was agreed before the question. */
@@ -281,25 +284,25 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-        applier.elected();
+        listener.onLeaderElected();
     }
 
     @Override
     public void notifyLeaderReady() {
-        applier.elected();
+        listener.onLeaderElected();
     }
 
     /** Ratis would keep the group open, and fail every later append. */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
         // A normal stop interrupts the writer, which closes its file.
-        if (!Interruption.isShownBy(cause) && getLifeCycleState() == LifeCycle.State.RUNNING) {
-            faults.fatal("cannot write the metadata (Raft) log", cause);
+        if (!Interruption.isCausedByInterrupt(cause) && getLifeCycleState() == LifeCycle.State.RUNNING) {
+            faultHandler.onFatalError("cannot write the metadata (Raft) log", cause);
         }
     }
 
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
-        applier.closedByItself();
+        listener.onUnexpectedClose();
     }
 }

@@ -36,16 +36,16 @@ public final class NodeRenamer {
      */
     public static void finish(MemberFiles files, MetadataStore store, CompletableFuture<?> aborted)
             throws IOException, InterruptedException, ExecutionException {
-        RenameRequest order = files.newName().orElse(null);
-        if (order == null) {
+        RenameRequest rename = files.readRenameRequest().orElse(null);
+        if (rename == null) {
             return;
         }
-        while (store.cluster().node(order.to()) == null && store.cluster().node(order.from()) != null) {
-            CompletionStage<?> answered = store.propose(new ClusterCommand.RenameNode(order.from(), order.to()))
+        while (store.cluster().node(rename.to()) == null && store.cluster().node(rename.from()) != null) {
+            CompletionStage<?> proposal = store.propose(new ClusterCommand.RenameNode(rename.from(), rename.to()))
                     .handle((outcome, failure) -> true);
-            CompletableFuture.anyOf(aborted, answered.toCompletableFuture()).get();
+            CompletableFuture.anyOf(aborted, proposal.toCompletableFuture()).get();
         }
-        files.removeNewName();
+        files.removeRenameRequest();
     }
 
     /**
@@ -55,9 +55,10 @@ public final class NodeRenamer {
      */
     public static void prepare(MetadataSettings settings) throws IOException {
         if (settings.voters().size() == 1) {
-            ForceBoot.voteAlone(settings, settings.group(settings.state().generation()));
+            ForceBoot.makeSoleVoter(
+                    settings, settings.groupDirectory(settings.readState().generation()));
         } else {
-            settings.files().note(MemberState.JoinState.EMPTY);
+            settings.files().writeEntry(MemberState.JoinState.EMPTY);
         }
     }
 
@@ -67,13 +68,13 @@ public final class NodeRenamer {
      * @param settings those of the node to rename, whose store is closed
      * @throws IOException says what stands in the way
      */
-    public static void order(MetadataSettings settings, NodeName to) throws IOException {
-        NodeName from = settings.node();
+    public static void requestRename(MetadataSettings settings, NodeName newName) throws IOException {
+        NodeName oldName = settings.node();
         ClusterImage image = ForceBoot.preview(settings);
-        if (image.isMember(to)) {
-            throw new IOException("node " + to + " already exists in the cluster. Choose another name");
+        if (image.isMember(newName)) {
+            throw new IOException("node " + newName + " already exists in the cluster. Choose another name");
         }
-        if (image.node(from) == null || settings.state().forced() != null) {
+        if (image.node(oldName) == null || settings.readState().forcedBootRemovals() != null) {
             throw new IOException("this node has not finished starting. Run start_app first");
         }
         if (!new FeatureFlags(image).isEnabled(Feature.NODE_RENAMING)) {
@@ -84,20 +85,20 @@ public final class NodeRenamer {
             throw new IOException(
                     "the other node would have no majority without this one. Add a third node or a witness first");
         }
-        checkPolicies(image, from, to);
-        settings.files().store(new RenameRequest(from, to));
+        checkPolicies(image, oldName, newName);
+        settings.files().store(new RenameRequest(oldName, newName));
     }
 
     /** A policy that has only the former name would take the node's replicas away. */
-    private static void checkPolicies(ClusterImage image, NodeName from, NodeName to) throws IOException {
+    private static void checkPolicies(ClusterImage image, NodeName oldName, NodeName newName) throws IOException {
         ClusterEdit cluster = new ClusterEdit(image, image.index());
         for (QueueName queue : image.placements().keySet()) {
-            MirroringPolicy policy = cluster.mirroring(queue);
+            MirroringPolicy policy = cluster.mirroringPolicy(queue);
             if (policy != null
-                    && policy.nodes().contains(from)
-                    && !policy.nodes().contains(to)) {
-                throw new IOException("the policy of queue " + queue + " names " + from + ". Start the node, and add "
-                        + to + " to its ha-params first");
+                    && policy.nodes().contains(oldName)
+                    && !policy.nodes().contains(newName)) {
+                throw new IOException("the policy of queue " + queue + " names " + oldName
+                        + ". Start the node, and add " + newName + " to its ha-params first");
             }
         }
     }

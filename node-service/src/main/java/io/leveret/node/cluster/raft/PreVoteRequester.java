@@ -23,58 +23,61 @@ import org.apache.ratis.server.protocol.TermIndex;
 final class PreVoteRequester implements AutoCloseable {
 
     private static final int THREADS = 4;
-    private static final int WAITING_MAX = 64;
+    private static final int MAX_QUEUED_CALLS = 64;
 
-    private final WorkerPool calls = new WorkerPool("pre-vote", THREADS, WAITING_MAX);
+    private final WorkerPool callPool = new WorkerPool("pre-vote", THREADS, MAX_QUEUED_CALLS);
 
     /** How long this node has not heard from the Raft leader; zero unless it is a follower. */
-    static Duration silence(RaftServer.Division own) {
-        RoleInfoProto role = own.getInfo().getRoleInfoProto();
+    static Duration leaderSilence(RaftServer.Division division) {
+        RoleInfoProto role = division.getInfo().getRoleInfoProto();
         return Duration.ofMillis(role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs());
     }
 
     /**
      * Completes with whether a majority agrees. It never fails.
      *
-     * @param granted the voters that have agreed during this silence, which is added to. They would refuse a second time,
+     * @param grantedVoters the voters that have agreed during this silence, which is added to. They would refuse a second time,
      *     because a pre-vote resets their election timer.
      */
-    CompletableFuture<Boolean> ask(RaftServer.Division own, RaftPeerId leader, Set<RaftPeerId> granted) {
-        Collection<RaftPeer> voters = own.getRaftConf().getCurrentPeers();
-        TermIndex last = own.getRaftLog().getLastEntryTermIndex();
-        if (last == null) {
+    CompletableFuture<Boolean> requestPreVotes(
+            RaftServer.Division division, RaftPeerId leader, Set<RaftPeerId> grantedVoters) {
+        Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
+        TermIndex lastEntry = division.getRaftLog().getLastEntryTermIndex();
+        if (lastEntry == null) {
             return CompletableFuture.completedFuture(false);
         }
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        int needed = Majority.of(voters.size()) - 1;
-        CompletableFuture<?>[] answers = voters.stream()
+        int requiredVotes = Majority.of(voters.size()) - 1;
+        CompletableFuture<?>[] responses = voters.stream()
                 .map(RaftPeer::getId)
-                .filter(each -> !each.equals(leader) && !each.equals(own.getId()) && !granted.contains(each))
+                .filter(each -> !each.equals(leader) && !each.equals(division.getId()) && !grantedVoters.contains(each))
                 .map(each -> CompletableFuture.runAsync(
                         () -> {
-                            if (isGranted(own, each, last) && granted.add(each) && granted.size() >= needed) {
+                            if (requestPreVote(division, each, lastEntry)
+                                    && grantedVoters.add(each)
+                                    && grantedVoters.size() >= requiredVotes) {
                                 result.complete(true);
                             }
                         },
-                        calls))
+                        callPool))
                 .toArray(CompletableFuture[]::new);
-        CompletableFuture.allOf(answers).whenComplete((all, failure) -> result.complete(false));
+        CompletableFuture.allOf(responses).whenComplete((ignored, failure) -> result.complete(false));
         return result;
     }
 
-    private static boolean isGranted(RaftServer.Division own, RaftPeerId voter, TermIndex last) {
+    private static boolean requestPreVote(RaftServer.Division division, RaftPeerId voter, TermIndex lastEntry) {
         RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(own.getId().toByteString())
+                        .setRequestorId(division.getId().toByteString())
                         .setReplyId(voter.toByteString())
                         .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(own.getMemberId().getGroupId().toByteString())))
-                .setCandidateTerm(own.getInfo().getCurrentTerm())
-                .setCandidateLastEntry(last.toProto())
+                                .setId(division.getMemberId().getGroupId().toByteString())))
+                .setCandidateTerm(division.getInfo().getCurrentTerm())
+                .setCandidateLastEntry(lastEntry.toProto())
                 .setPreVote(true)
                 .build();
         try {
-            return own.getRaftServer()
+            return division.getRaftServer()
                     .getServerRpc()
                     .requestVote(request)
                     .getServerReply()
@@ -86,6 +89,6 @@ final class PreVoteRequester implements AutoCloseable {
 
     @Override
     public void close() {
-        calls.close();
+        callPool.close();
     }
 }

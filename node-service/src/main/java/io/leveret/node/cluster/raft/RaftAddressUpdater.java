@@ -21,19 +21,19 @@ import org.slf4j.LoggerFactory;
 final class RaftAddressUpdater {
     private static final Logger LOG = LoggerFactory.getLogger(RaftAddressUpdater.class);
 
-    private volatile List<PeerProxyMap<?>> tables = List.of();
+    private volatile List<PeerProxyMap<?>> proxyMaps = List.of();
 
     /** Takes the connections of this node. Before they are used. */
-    void of(RaftServer server, RaftClientRpc calls) {
-        tables = List.of(
+    void attach(RaftServer server, RaftClientRpc clientRpc) {
+        proxyMaps = List.of(
                 ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies(),
-                ((RaftClientRpcWithProxy<?>) calls).getProxies());
+                ((RaftClientRpcWithProxy<?>) clientRpc).getProxies());
     }
 
     /** From now on these nodes are called at these addresses. */
     void update(Collection<RaftPeer> peers) {
-        tables.forEach(table -> peers.forEach(peer -> RatisInternals.replaceAddress(table, peer)
-                .ifPresent(former -> Interruption.withoutWaiting(() -> close(former)))));
+        proxyMaps.forEach(proxyMap -> peers.forEach(peer -> RatisInternals.replaceAddress(proxyMap, peer)
+                .ifPresent(oldConnection -> Interruption.runInterrupted(() -> close(oldConnection)))));
     }
 
     private static void close(Closeable connection) {

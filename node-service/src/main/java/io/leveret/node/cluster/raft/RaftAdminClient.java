@@ -35,31 +35,31 @@ import org.slf4j.LoggerFactory;
 /** Blocking calls to the Raft servers of other nodes, by which a node finds the group, joins it and leaves it. */
 final class RaftAdminClient implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftAdminClient.class);
-    static final long STEP_DOWN_MILLIS_MAX = 1_000;
-    private static final int CALLS_MAX = 4;
-    private static final long CALL_SECONDS_MAX = 10;
+    static final long STEP_DOWN_TIMEOUT_MILLIS = 1_000;
+    private static final int MAX_CONCURRENT_CALLS = 4;
+    private static final long CALL_TIMEOUT_SECONDS = 10;
     /** Maximum number of forced starts that can have happened while another node was away. */
-    private static final int GENERATIONS_AHEAD_MAX = 256;
+    private static final int MAX_GENERATIONS_AHEAD = 256;
 
     private final RaftClientRpc rpc;
-    private final ClientId client;
-    private final AtomicLong calls;
-    private final Supplier<RaftGroupId> group;
-    private final IntFunction<RaftGroupId> ofGeneration;
-    private final WorkerPool waiting = new WorkerPool("metadata-calls", CALLS_MAX, CALLS_MAX);
+    private final ClientId clientId;
+    private final AtomicLong callIdCounter;
+    private final Supplier<RaftGroupId> currentGroupId;
+    private final IntFunction<RaftGroupId> groupIdForGeneration;
+    private final WorkerPool callPool = new WorkerPool("metadata-calls", MAX_CONCURRENT_CALLS, MAX_CONCURRENT_CALLS);
 
-    /** @param calls numbers all calls of this client, because Ratis takes a repeated number for a retry */
+    /** @param callIdCounter numbers all calls of this client, because Ratis takes a repeated number for a retry */
     RaftAdminClient(
             RaftClientRpc rpc,
-            ClientId client,
-            AtomicLong calls,
-            Supplier<RaftGroupId> group,
-            IntFunction<RaftGroupId> ofGeneration) {
+            ClientId clientId,
+            AtomicLong callIdCounter,
+            Supplier<RaftGroupId> currentGroupId,
+            IntFunction<RaftGroupId> groupIdForGeneration) {
         this.rpc = rpc;
-        this.client = client;
-        this.calls = calls;
-        this.group = group;
-        this.ofGeneration = ofGeneration;
+        this.clientId = clientId;
+        this.callIdCounter = callIdCounter;
+        this.currentGroupId = currentGroupId;
+        this.groupIdForGeneration = groupIdForGeneration;
     }
 
     /**
@@ -68,45 +68,53 @@ final class RaftAdminClient implements AutoCloseable {
      * @throws IOException when the node does not answer within some seconds
      */
     @Nullable
-    GroupInfoReply ask(RaftPeerId peer) throws IOException {
-        if (!groups(peer).contains(group.get())) {
+    GroupInfoReply getGroupInfo(RaftPeerId peer) throws IOException {
+        if (!listGroups(peer).contains(currentGroupId.get())) {
             return null;
         }
-        RaftClientReply reply = call(new GroupInfoRequest(client, peer, group.get(), calls.incrementAndGet()));
-        if (reply instanceof GroupInfoReply answer && reply.getException() == null) {
-            return answer;
+        RaftClientReply reply =
+                call(new GroupInfoRequest(clientId, peer, currentGroupId.get(), callIdCounter.incrementAndGet()));
+        if (reply instanceof GroupInfoReply groupInfo && reply.getException() == null) {
+            return groupInfo;
         }
         throw new IOException("request to " + peer + " for the Raft group's state failed", reply.getException());
     }
 
-    private List<RaftGroupId> groups(RaftPeerId peer) throws IOException {
+    private List<RaftGroupId> listGroups(RaftPeerId peer) throws IOException {
         // The first generation is the password: see RaftAuthInterceptor.
-        RaftClientReply reply =
-                call(new GroupListRequest(client, peer, ofGeneration.apply(0), calls.incrementAndGet()));
+        RaftClientReply reply = call(
+                new GroupListRequest(clientId, peer, groupIdForGeneration.apply(0), callIdCounter.incrementAndGet()));
         return reply instanceof GroupListReply list ? list.getGroupIds() : List.of();
     }
 
     /** The generation of another node's group if it is above the given one, else the given one. */
     int newerGeneration(RaftPeerId peer, int generation) throws IOException {
-        List<RaftGroupId> groups = groups(peer);
-        for (int next = generation + 1; !groups.isEmpty() && next <= generation + GENERATIONS_AHEAD_MAX; next++) {
-            if (groups.contains(ofGeneration.apply(next))) {
-                return next;
+        List<RaftGroupId> groups = listGroups(peer);
+        for (int candidate = generation + 1;
+                !groups.isEmpty() && candidate <= generation + MAX_GENERATIONS_AHEAD;
+                candidate++) {
+            if (groups.contains(groupIdForGeneration.apply(candidate))) {
+                return candidate;
             }
         }
         return generation;
     }
 
     /** Changes the list of voters. Waits for some seconds at most. */
-    void vote(RaftPeerId leader, List<RaftPeer> current, List<RaftPeer> next) throws IOException {
+    void changeVoters(RaftPeerId leader, List<RaftPeer> currentVoters, List<RaftPeer> newVoters) throws IOException {
         RaftClientReply reply;
         try {
-            reply = call(change(leader, current, next));
+            reply = call(newConfigurationRequest(leader, currentVoters, newVoters));
         } catch (IOException e) {
             if (isStuckLeader(e)) {
                 LOG.warn("the Raft leader {} rejects membership changes, so it is asked to step down", leader);
                 call(new TransferLeadershipRequest(
-                        client, leader, group.get(), calls.incrementAndGet(), null, STEP_DOWN_MILLIS_MAX));
+                        clientId,
+                        leader,
+                        currentGroupId.get(),
+                        callIdCounter.incrementAndGet(),
+                        null,
+                        STEP_DOWN_TIMEOUT_MILLIS));
             }
             throw e;
         }
@@ -119,17 +127,19 @@ final class RaftAdminClient implements AutoCloseable {
      * A fault of Ratis: a leader that still sends its log to a former member fails halfway when that node joins again.
      * It keeps the request as pending, and fails this assertion for every later one until its term ends.
      */
-    private static boolean isStuckLeader(IOException refusal) {
-        return String.valueOf(refusal.getMessage()).endsWith(IllegalStateException.class.getName());
+    private static boolean isStuckLeader(IOException failure) {
+        return String.valueOf(failure.getMessage()).endsWith(IllegalStateException.class.getName());
     }
 
-    SetConfigurationRequest change(RaftPeerId leader, List<RaftPeer> current, List<RaftPeer> next) {
+    SetConfigurationRequest newConfigurationRequest(
+            RaftPeerId leader, List<RaftPeer> currentVoters, List<RaftPeer> newVoters) {
         SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
-                .setServersInCurrentConf(current)
-                .setServersInNewConf(next)
+                .setServersInCurrentConf(currentVoters)
+                .setServersInNewConf(newVoters)
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .build();
-        return new SetConfigurationRequest(client, leader, group.get(), calls.incrementAndGet(), arguments);
+        return new SetConfigurationRequest(
+                clientId, leader, currentGroupId.get(), callIdCounter.incrementAndGet(), arguments);
     }
 
     /**
@@ -137,13 +147,14 @@ final class RaftAdminClient implements AutoCloseable {
      */
     private RaftClientReply call(RaftClientRequest request) throws IOException {
         try {
-            return CompletableFuture.supplyAsync(() -> send(request), waiting).get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+            return CompletableFuture.supplyAsync(() -> send(request), callPool)
+                    .get(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
-            closeCalls(request.getServerId(), e);
+            closeConnection(request.getServerId(), e);
             throw new IOException(
                     "Raft request to " + request.getServerId() + " failed: "
                             + (e instanceof TimeoutException
-                                    ? "timed out after " + CALL_SECONDS_MAX + " s"
+                                    ? "timed out after " + CALL_TIMEOUT_SECONDS + " s"
                                     : e.getMessage()),
                     e);
         } catch (InterruptedException e) {
@@ -162,7 +173,7 @@ final class RaftAdminClient implements AutoCloseable {
     }
 
     /** Makes calls to these nodes possible. */
-    void learn(Collection<RaftPeer> peers) {
+    void addPeers(Collection<RaftPeer> peers) {
         rpc.addRaftPeers(peers);
     }
 
@@ -170,12 +181,12 @@ final class RaftAdminClient implements AutoCloseable {
      * Closes the connection for calls to a node, so that the next call opens a new one. Ratis would wait for some
      * seconds for calls without an answer.
      */
-    void closeCalls(RaftPeerId peer, Throwable reason) {
-        Interruption.withoutWaiting(() -> rpc.handleException(peer, reason, true));
+    void closeConnection(RaftPeerId peer, Throwable reason) {
+        Interruption.runInterrupted(() -> rpc.handleException(peer, reason, true));
     }
 
     @Override
     public void close() {
-        waiting.close();
+        callPool.close();
     }
 }

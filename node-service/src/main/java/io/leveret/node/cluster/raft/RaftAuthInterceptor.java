@@ -20,38 +20,39 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * group is made from the secret. Two calls need no such id: one lists the groups, and one adds a group. This refuses them.
  *
  * @param password the group that a caller must name to get the list
- * @param answering runs with each answer of this node, which may tell that an entry is on its disk
- * @param promising runs before an answer that grants a vote or acknowledges a snapshot; an exception withholds it
- * @param receiving hears of each request before Ratis does, and must check its group
+ * @param onResponse runs with each answer of this node, which may tell that an entry is on its disk
+ * @param beforePromise runs before an answer that grants a vote or acknowledges a snapshot; an exception withholds it
+ * @param onRequest hears of each request before Ratis does, and must check its group
  */
-record RaftAuthInterceptor(RaftGroupId password, Runnable answering, Runnable promising, Consumer<Object> receiving)
+record RaftAuthInterceptor(
+        RaftGroupId password, Runnable onResponse, Runnable beforePromise, Consumer<Object> onRequest)
         implements ServerInterceptor {
-    static final String REFUSAL = "not a node of this cluster";
+    static final String REFUSAL_MESSAGE = "not a node of this cluster";
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        ServerCall<Q, A> watched = new SimpleForwardingServerCall<>(call) {
+        ServerCall<Q, A> interceptedCall = new SimpleForwardingServerCall<>(call) {
             @Override
             public void sendMessage(A message) {
                 if (isPromise(message)) {
-                    promising.run();
+                    beforePromise.run();
                 }
-                answering.run();
+                onResponse.run();
                 super.sendMessage(message);
             }
         };
-        return new SimpleForwardingServerCallListener<>(next.startCall(watched, headers)) {
+        return new SimpleForwardingServerCallListener<>(next.startCall(interceptedCall, headers)) {
             private boolean isRefused;
 
             @Override
             public void onMessage(Q message) {
-                receiving.accept(message);
+                onRequest.accept(message);
                 if (isAllowed(message)) {
                     super.onMessage(message);
                 } else if (!isRefused) {
                     isRefused = true;
-                    call.close(Status.PERMISSION_DENIED.withDescription(REFUSAL), new Metadata());
+                    call.close(Status.PERMISSION_DENIED.withDescription(REFUSAL_MESSAGE), new Metadata());
                 }
             }
 
@@ -64,9 +65,9 @@ record RaftAuthInterceptor(RaftGroupId password, Runnable answering, Runnable pr
         };
     }
 
-    private static boolean isPromise(Object answer) {
-        return answer instanceof InstallSnapshotReplyProto
-                || (answer instanceof RequestVoteReplyProto vote
+    private static boolean isPromise(Object response) {
+        return response instanceof InstallSnapshotReplyProto
+                || (response instanceof RequestVoteReplyProto vote
                         && vote.getServerReply().getSuccess());
     }
 

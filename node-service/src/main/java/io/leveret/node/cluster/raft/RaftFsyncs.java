@@ -13,30 +13,30 @@ final class RaftFsyncs {
     private RaftFsyncs() {}
 
     /** Before the log is opened. Ratis counts all entries that it reads as flushed, also those that a kill left unsynced. */
-    static void recovered(RaftStorageDirectory storage) throws IOException {
+    static void fsyncBeforeRecovery(RaftStorageDirectory storage) throws IOException {
         FileTree.fsync(storage.getCurrentDir().toPath());
         FileTree.fsync(storage.getStateMachineDir().toPath());
-        fsyncFolders(storage);
-        AtomicFile.fsyncFolder(
+        fsyncDirectories(storage);
+        AtomicFile.fsyncDirectory(
                 storage.getRoot().getAbsoluteFile().getParentFile().toPath());
     }
 
     /** Ratis stores a vote, and a snapshot from the leader, by a rename. */
-    static void renamed(RaftServer server, RaftGroupId group) {
+    static void fsyncAfterRename(RaftServer server, RaftGroupId group) {
         try {
-            fsyncFolders(server.getDivision(group).getRaftStorage().getStorageDir());
+            fsyncDirectories(server.getDivision(group).getRaftStorage().getStorageDir());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static void fsyncFolders(RaftStorageDirectory storage) throws IOException {
-        AtomicFile.fsyncFolder(storage.getCurrentDir().toPath());
-        AtomicFile.fsyncFolder(storage.getRoot().toPath());
+    private static void fsyncDirectories(RaftStorageDirectory storage) throws IOException {
+        AtomicFile.fsyncDirectory(storage.getCurrentDir().toPath());
+        AtomicFile.fsyncDirectory(storage.getRoot().toPath());
     }
 
     /** Makes a snapshot from the leader durable before it replaces the former snapshots and the log. */
-    static void received(RaftStorageDirectory storage) throws IOException {
+    static void fsyncReceivedSnapshot(RaftStorageDirectory storage) throws IOException {
         FileTree.fsync(storage.getTmpDir().toPath());
     }
 }

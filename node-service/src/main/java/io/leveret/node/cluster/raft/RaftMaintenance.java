@@ -14,52 +14,52 @@ import org.slf4j.LoggerFactory;
 /** What Ratis does not do by itself: it repairs its appends, counts commands for the next snapshot, and keeps the leadership away from witnesses. One thread. */
 final class RaftMaintenance {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMaintenance.class);
-    private static final long APART_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long STEP_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
-    private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(1);
+    private static final Duration RECENT_RESPONSE_WINDOW = Duration.ofSeconds(1);
 
     private final LocalRaftServer raft;
-    private final long snapshotCommands;
-    private long lastStep;
+    private final long commandsPerSnapshot;
+    private long lastStepNanos;
     private long snapshotIndex = -1;
 
-    /** @param snapshotCommands Ratis counts entries, and one entry may have hundreds of commands */
-    RaftMaintenance(LocalRaftServer raft, long snapshotCommands, long now) {
+    /** @param commandsPerSnapshot Ratis counts entries, and one entry may have hundreds of commands */
+    RaftMaintenance(LocalRaftServer raft, long commandsPerSnapshot, long now) {
         this.raft = raft;
-        this.snapshotCommands = snapshotCommands;
-        this.lastStep = now;
+        this.commandsPerSnapshot = commandsPerSnapshot;
+        this.lastStepNanos = now;
     }
 
     void step(ClusterImage image, long now) {
-        if (now - lastStep < APART_NANOS) {
+        if (now - lastStepNanos < STEP_INTERVAL_NANOS) {
             return;
         }
-        lastStep = now;
-        mendAppends(raft, now);
-        successorOfWitness(image).ifPresent(successor -> raft.handOver(successor, now));
+        lastStepNanos = now;
+        repairAppenders(raft, now);
+        successorIfWitness(image).ifPresent(successor -> raft.transferLeadership(successor, now));
         if (snapshotIndex < 0) {
             snapshotIndex = image.index();
-        } else if (image.index() - snapshotIndex >= snapshotCommands) {
+        } else if (image.index() - snapshotIndex >= commandsPerSnapshot) {
             snapshotIndex = image.index();
             raft.takeSnapshot();
         }
     }
 
     /** See {@link LogAppenderMonitor} and {@link RaftAddressUpdater}. */
-    static void mendAppends(LocalRaftServer raft, long nowNanos) {
+    static void repairAppenders(LocalRaftServer raft, long nowNanos) {
         RaftServer.Division division = raft.division();
         if (division == null) {
             return;
         }
 
-        LogAppenderMonitor.repeatVoters(division);
+        LogAppenderMonitor.resendConfiguration(division);
         if (raft.leader() != null) {
-            raft.addresses().update(division.getRaftConf().getCurrentPeers());
+            raft.addressUpdater().update(division.getRaftConf().getCurrentPeers());
         }
         if (LogAppenderMonitor.hasLearner(division)) {
             raft.nudge();
         }
-        if (LogAppenderMonitor.areBroken(division) && raft.stepDown(nowNanos)) {
+        if (LogAppenderMonitor.hasBrokenAppender(division) && raft.stepDown(nowNanos)) {
             LOG.warn("Raft log replication to a follower has stopped; transferring the Raft leadership");
         }
     }
@@ -68,17 +68,17 @@ final class RaftMaintenance {
      * A witness is small, and its end should cause no election. It keeps the leadership while a live node is silent, because a
      * handover would delay the failover of that node's queues.
      */
-    private Optional<RaftPeerId> successorOfWitness(ClusterImage image) {
-        ClusterNode own = image.node(new NodeName(raft.self().toString()));
-        if (own == null || !own.isWitness() || !raft.isReadyLeader()) {
+    private Optional<RaftPeerId> successorIfWitness(ClusterImage image) {
+        ClusterNode localNode = image.node(new NodeName(raft.self().toString()));
+        if (localNode == null || !localNode.isWitness() || !raft.isReadyLeader()) {
             return Optional.empty();
         }
-        List<RaftPeerId> able = image.nodes().values().stream()
+        List<RaftPeerId> dataNodes = image.nodes().values().stream()
                 .filter(ClusterNode::canHoldQueues)
-                .map(each -> RaftPeerId.valueOf(each.name().value()))
+                .map(node -> RaftPeerId.valueOf(node.name().value()))
                 .toList();
-        return able.stream().allMatch(each -> raft.isAnsweredBy(each, ANSWERED_WITHIN))
-                ? able.stream().findFirst()
+        return dataNodes.stream().allMatch(each -> raft.hasRecentResponseFrom(each, RECENT_RESPONSE_WINDOW))
+                ? dataNodes.stream().findFirst()
                 : Optional.empty();
     }
 }

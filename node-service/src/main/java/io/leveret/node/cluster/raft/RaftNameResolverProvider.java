@@ -25,10 +25,10 @@ final class RaftNameResolverProvider extends NameResolverProvider {
     /** That of gRPC's own resolver is 5. */
     private static final int PRIORITY = 6;
 
-    private final NameResolverProvider usual;
+    private final NameResolverProvider delegate;
 
-    private RaftNameResolverProvider(NameResolverProvider usual) {
-        this.usual = usual;
+    private RaftNameResolverProvider(NameResolverProvider delegate) {
+        this.delegate = delegate;
     }
 
     /** Ratis builds its channels itself, so this is for the whole process. */
@@ -45,7 +45,7 @@ final class RaftNameResolverProvider extends NameResolverProvider {
         String address = Objects.requireNonNullElse(target.getPath(), "").replaceFirst("^/", "");
         return address.matches("[\\w.-]+:[0-9]+") && URI.create("//" + address).getHost() == null
                 ? new Resolver(address, Objects.requireNonNull(arguments.getOffloadExecutor()))
-                : usual.newNameResolver(target, arguments);
+                : delegate.newNameResolver(target, arguments);
     }
 
     @Override
@@ -66,12 +66,12 @@ final class RaftNameResolverProvider extends NameResolverProvider {
     /** gRPC asks again after a failed look-up or connection. */
     private static final class Resolver extends NameResolver {
         private final String address;
-        private final Executor blocking;
+        private final Executor offloadExecutor;
         private @Nullable Listener2 listener;
 
-        Resolver(String address, Executor blocking) {
+        Resolver(String address, Executor offloadExecutor) {
             this.address = address;
-            this.blocking = blocking;
+            this.offloadExecutor = offloadExecutor;
         }
 
         @Override
@@ -80,29 +80,30 @@ final class RaftNameResolverProvider extends NameResolverProvider {
         }
 
         @Override
-        public void start(Listener2 given) {
-            listener = given;
+        public void start(Listener2 newListener) {
+            listener = newListener;
             refresh();
         }
 
         @Override
         public void refresh() {
-            Listener2 waiting = Objects.requireNonNull(listener);
-            blocking.execute(() -> lookUp(waiting));
+            Listener2 resultListener = Objects.requireNonNull(listener);
+            offloadExecutor.execute(() -> lookUp(resultListener));
         }
 
-        private void lookUp(Listener2 waiting) {
+        private void lookUp(Listener2 resultListener) {
             int colon = address.indexOf(':');
             int port = Integer.parseInt(address.substring(colon + 1));
             try {
-                List<EquivalentAddressGroup> found = Stream.of(InetAddress.getAllByName(address.substring(0, colon)))
-                        .map(each -> new EquivalentAddressGroup(new InetSocketAddress(each, port)))
+                List<EquivalentAddressGroup> addresses = Stream.of(
+                                InetAddress.getAllByName(address.substring(0, colon)))
+                        .map(address -> new EquivalentAddressGroup(new InetSocketAddress(address, port)))
                         .toList();
-                waiting.onResult(ResolutionResult.newBuilder()
-                        .setAddressesOrError(StatusOr.fromValue(found))
+                resultListener.onResult(ResolutionResult.newBuilder()
+                        .setAddressesOrError(StatusOr.fromValue(addresses))
                         .build());
             } catch (UnknownHostException e) {
-                waiting.onError(Status.UNAVAILABLE
+                resultListener.onError(Status.UNAVAILABLE
                         .withDescription("Unable to resolve host " + address)
                         .withCause(e));
             }

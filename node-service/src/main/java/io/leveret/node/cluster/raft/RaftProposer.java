@@ -39,35 +39,35 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A repeated proposal does no harm, because the image recognises its number. Steps run on the worker of the store,
- * {@link #propose} and {@link #applied} on any thread.
+ * {@link #propose} and {@link #onApplied} on any thread.
  */
 final class RaftProposer {
     /**
      * Maximum number of sent proposals without an answer. It is below the number of results that the image keeps per
      * client.
      */
-    static final int UNDER_WAY_MAX = 1024;
+    static final int MAX_IN_FLIGHT = 1024;
 
     /** Maximum number of waiting proposals, enough for a whole definitions file. Further ones fail at once. */
-    static final int WAITING_MAX = 100_000;
+    static final int MAX_QUEUED = 100_000;
 
     /** An entry of this size takes no further proposal. */
-    private static final int GROUP_BYTES = 32 << 10;
+    private static final int MAX_BATCH_BYTES = 32 << 10;
 
     private static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
     /** An entry that takes longer, for example because its leader has gone, holds back no other. */
-    private static final long HOLD_NANOS = Duration.ofMillis(50).toNanos();
+    private static final long MAX_HOLD_NANOS = Duration.ofMillis(50).toNanos();
     /** Time after which a request without an answer is sent again. */
-    private static final long ATTEMPT_NANOS = Duration.ofSeconds(4).toNanos();
+    private static final long ATTEMPT_TIMEOUT_NANOS = Duration.ofSeconds(4).toNanos();
 
     private final NodeName node;
     private final NodeIdentity identity;
     private final RaftOperations raft;
-    private final long deadlineNanos;
+    private final long timeoutNanos;
     private final BiConsumer<ClusterCommand, LogPosition> catchUp;
-    private final Queue<PendingProposal> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger waitingCount = new AtomicInteger();
-    private final ConcurrentSkipListMap<Long, PendingProposal> underWay = new ConcurrentSkipListMap<>();
+    private final Queue<PendingProposal> queued = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger queuedCount = new AtomicInteger();
+    private final ConcurrentSkipListMap<Long, PendingProposal> inFlight = new ConcurrentSkipListMap<>();
     /** The proposals of the last entry that was sent. */
     private List<PendingProposal> lastSent = List.of();
 
@@ -80,12 +80,12 @@ final class RaftProposer {
             NodeName node,
             NodeIdentity identity,
             RaftOperations raft,
-            Duration deadline,
+            Duration timeout,
             BiConsumer<ClusterCommand, LogPosition> catchUp) {
         this.node = node;
         this.identity = identity;
         this.raft = raft;
-        this.deadlineNanos = deadline.toNanos();
+        this.timeoutNanos = timeout.toNanos();
         this.catchUp = catchUp;
     }
 
@@ -93,7 +93,7 @@ final class RaftProposer {
     private static final class PendingProposal {
         final ClusterCommand command;
         final String author;
-        final CompletableFuture<Outcome> answer = new CompletableFuture<>();
+        final CompletableFuture<Outcome> result = new CompletableFuture<>();
         final long deadline;
         byte[] bytes = {};
         /** Written by the thread that receives the reply of an attempt. */
@@ -107,18 +107,18 @@ final class RaftProposer {
     }
 
     CompletableFuture<Outcome> propose(ClusterCommand command, String author, long now) {
-        PendingProposal pending = new PendingProposal(command, author, now + deadlineNanos);
-        if (waitingCount.incrementAndGet() > WAITING_MAX) {
-            waitingCount.decrementAndGet();
-            pending.answer.completeExceptionally(
+        PendingProposal pending = new PendingProposal(command, author, now + timeoutNanos);
+        if (queuedCount.incrementAndGet() > MAX_QUEUED) {
+            queuedCount.decrementAndGet();
+            pending.result.completeExceptionally(
                     new DefinitionsUnavailableException("too many metadata changes are pending"));
         } else {
-            waiting.add(pending);
+            queued.add(pending);
             if (isClosed) {
-                refuseWaiting();
+                failQueued();
             }
         }
-        return pending.answer;
+        return pending.result;
     }
 
     /**
@@ -127,127 +127,131 @@ final class RaftProposer {
      */
     @Nullable
     Long step(long now) {
-        if (holdsBack(now)) {
+        if (shouldHoldBack(now)) {
             return holdUntil - now;
         }
-        while (underWay.size() < UNDER_WAY_MAX) {
-            PendingProposal next = waiting.poll();
+        while (inFlight.size() < MAX_IN_FLIGHT) {
+            PendingProposal next = queued.poll();
             if (next == null) {
                 break;
             }
-            waitingCount.decrementAndGet();
+            queuedCount.decrementAndGet();
             long number = ++lastNumber;
             // One look at the map: the thread that applies the log may remove the last entry at any moment.
-            Map.Entry<Long, PendingProposal> oldest = underWay.firstEntry();
+            Map.Entry<Long, PendingProposal> oldest = inFlight.firstEntry();
             long floor = oldest == null ? number : oldest.getKey();
-            ProposalId op = new ProposalId(node, identity.storeId(), identity.boot(), number, floor);
-            begin(next, op);
+            ProposalId proposalId = new ProposalId(node, identity.storeId(), identity.boot(), number, floor);
+            encodeAndTrack(next, proposalId);
         }
         List<PendingProposal> due = new ArrayList<>();
-        underWay.forEach((number, pending) -> {
+        inFlight.forEach((number, pending) -> {
             if (pending.deadline - now <= 0) {
-                underWay.remove(number);
-                pending.answer.completeExceptionally(
+                inFlight.remove(number);
+                pending.result.completeExceptionally(
                         new DefinitionsUnavailableException("the metadata change timed out; it may still take effect"));
             } else if (pending.nextAttempt - now <= 0) {
                 due.add(pending);
             }
         });
-        attemptInGroups(due, now);
-        return underWay.isEmpty() && waiting.isEmpty() ? null : RETRY_NANOS;
+        sendInBatches(due, now);
+        return inFlight.isEmpty() && queued.isEmpty() ? null : RETRY_NANOS;
     }
 
     /**
      * Group commit: what comes while an entry is under way waits for it, and shares the next one. A lone proposal never waits.
      */
-    private boolean holdsBack(long now) {
-        return holdUntil - now > 0 && lastSent.stream().anyMatch(each -> !each.answer.isDone());
+    private boolean shouldHoldBack(long now) {
+        return holdUntil - now > 0 && lastSent.stream().anyMatch(proposal -> !proposal.result.isDone());
     }
 
     /** Whether a step has proposals to send, once an entry is applied. */
-    boolean hasWaiting() {
-        return !waiting.isEmpty();
+    boolean hasQueued() {
+        return !queued.isEmpty();
     }
 
     /** The next step sends all proposals without an answer again. */
     void resend(long now) {
-        underWay.values().forEach(each -> each.nextAttempt = now);
+        inFlight.values().forEach(proposal -> proposal.nextAttempt = now);
     }
 
-    private void begin(PendingProposal pending, ProposalId op) {
+    private void encodeAndTrack(PendingProposal pending, ProposalId proposalId) {
         byte[] bytes;
         try {
-            bytes = CommandCodec.encodeReadable(new Proposal(op, pending.command));
+            bytes = CommandCodec.encodeAndVerify(new Proposal(proposalId, pending.command));
         } catch (CodecException e) {
-            pending.answer.complete(
+            pending.result.complete(
                     Outcome.refused(RefusalKind.PRECONDITION_FAILED, "the change cannot be stored: " + e.getMessage()));
             return;
         }
-        if (bytes.length > RaftTuning.COMMAND_BYTES_MAX / 2) {
-            pending.answer.completeExceptionally(new IllegalArgumentException("a change of " + bytes.length
-                    + " bytes is too large; the limit is " + RaftTuning.COMMAND_BYTES_MAX / 2));
+        if (bytes.length > RaftTuning.MAX_COMMAND_BYTES / 2) {
+            pending.result.completeExceptionally(new IllegalArgumentException("a change of " + bytes.length
+                    + " bytes is too large; the limit is " + RaftTuning.MAX_COMMAND_BYTES / 2));
             return;
         }
         pending.bytes = bytes;
-        pending.nextAttempt = pending.deadline - deadlineNanos;
-        underWay.put(op.number(), pending);
+        pending.nextAttempt = pending.deadline - timeoutNanos;
+        inFlight.put(proposalId.number(), pending);
     }
 
     /** Proposals that wait together share an entry, which costs much more than a command in it. */
-    private void attemptInGroups(List<PendingProposal> due, long now) {
+    private void sendInBatches(List<PendingProposal> due, long now) {
         int from = 0;
         int bytes = 0;
         for (int i = 0; i < due.size(); i++) {
             bytes += due.get(i).bytes.length;
-            if (bytes >= GROUP_BYTES || i == due.size() - 1) {
-                attempt(due.subList(from, i + 1), now);
+            if (bytes >= MAX_BATCH_BYTES || i == due.size() - 1) {
+                sendBatch(due.subList(from, i + 1), now);
                 from = i + 1;
                 bytes = 0;
             }
         }
     }
 
-    private void attempt(List<PendingProposal> group, long now) {
+    private void sendBatch(List<PendingProposal> batch, long now) {
         RaftPeerId leader = raft.leader();
-        group.forEach(each -> each.nextAttempt = now + (leader == null ? RETRY_NANOS : ATTEMPT_NANOS));
+        batch.forEach(proposal -> proposal.nextAttempt = now + (leader == null ? RETRY_NANOS : ATTEMPT_TIMEOUT_NANOS));
         if (leader != null) {
-            lastSent = group;
-            holdUntil = now + HOLD_NANOS;
-            raft.write(CommandCodec.group(group.stream().map(each -> each.bytes).toList()), leader)
-                    .whenComplete((reply, failure) -> group.forEach(each -> answered(each, reply, now)));
+            lastSent = batch;
+            holdUntil = now + MAX_HOLD_NANOS;
+            raft.write(
+                            CommandCodec.group(batch.stream()
+                                    .map(proposal -> proposal.bytes)
+                                    .toList()),
+                            leader)
+                    .whenComplete((reply, failure) -> batch.forEach(proposal -> onReply(proposal, reply, now)));
         }
     }
 
-    private void answered(PendingProposal pending, @Nullable RaftClientReply reply, long sentAt) {
-        boolean isAgreed = reply != null && reply.isSuccess();
+    private void onReply(PendingProposal pending, @Nullable RaftClientReply reply, long sentAt) {
+        boolean isCommitted = reply != null && reply.isSuccess();
         // A successful reply needs no action, because the answer comes from this node's own log.
-        pending.nextAttempt = isAgreed ? pending.deadline : sentAt + RETRY_NANOS;
-        if (reply != null && isAgreed && !pending.answer.isDone() && !raft.isLeader()) {
+        pending.nextAttempt = isCommitted ? pending.deadline : sentAt + RETRY_NANOS;
+        if (reply != null && isCommitted && !pending.result.isDone() && !raft.isLeader()) {
             catchUp.accept(
                     pending.command,
-                    LogPosition.read(reply.getMessage().getContent().asReadOnlyByteBuffer()));
+                    LogPosition.decode(reply.getMessage().getContent().asReadOnlyByteBuffer()));
         }
     }
 
     /**
-     * Who wanted a proposal of this process; null for one of another process. Ask before {@link #applied}. After the
+     * Who wanted a proposal of this process; null for one of another process. Ask before {@link #onApplied}. After the
      * deadline the author is forgotten.
      */
     @Nullable
-    String author(ProposalId op) {
-        if (!isOurs(op.node(), op.boot(), op.storeId())) {
+    String author(ProposalId proposalId) {
+        if (!isLocalProcess(proposalId.node(), proposalId.boot(), proposalId.storeId())) {
             return null;
         }
-        PendingProposal pending = underWay.get(op.number());
-        return pending == null ? Definitions.BY_ITSELF : pending.author;
+        PendingProposal pending = inFlight.get(proposalId.number());
+        return pending == null ? Definitions.INTERNAL_AUTHOR : pending.author;
     }
 
     /** A proposal took effect on this node. Returns whether somebody waited for it here. */
-    boolean applied(ProposalId op, Outcome outcome) {
-        if (isOurs(op.node(), op.boot(), op.storeId())) {
-            PendingProposal pending = underWay.remove(op.number());
+    boolean onApplied(ProposalId proposalId, Outcome outcome) {
+        if (isLocalProcess(proposalId.node(), proposalId.boot(), proposalId.storeId())) {
+            PendingProposal pending = inFlight.remove(proposalId.number());
             if (pending != null) {
-                pending.answer.complete(outcome);
+                pending.result.complete(outcome);
                 return true;
             }
         }
@@ -255,38 +259,38 @@ final class RaftProposer {
     }
 
     /** A whole image was installed. The proposals whose results it contains were applied. */
-    void reloaded(ClusterImage image) {
+    void onImageReloaded(ClusterImage image) {
         ClientResults results = image.results.get(node);
-        if (results != null && isOurs(node, results.boot(), results.storeId())) {
-            underWay.forEach((number, pending) -> {
+        if (results != null && isLocalProcess(node, results.boot(), results.storeId())) {
+            inFlight.forEach((number, pending) -> {
                 Outcome outcome = results.byNumber().get(number);
-                if (outcome != null && underWay.remove(number, pending)) {
-                    pending.answer.complete(outcome);
+                if (outcome != null && inFlight.remove(number, pending)) {
+                    pending.result.complete(outcome);
                 }
             });
         }
     }
 
-    private boolean isOurs(NodeName name, long boot, UUID storeId) {
+    private boolean isLocalProcess(NodeName name, long boot, UUID storeId) {
         return name.equals(node) && boot == identity.boot() && storeId.equals(identity.storeId());
     }
 
     /** Fails all proposals without an answer. Called after the last step. */
     void close() {
         isClosed = true;
-        underWay.values().forEach(RaftProposer::refuse);
-        underWay.clear();
-        refuseWaiting();
+        inFlight.values().forEach(RaftProposer::failAsStopping);
+        inFlight.clear();
+        failQueued();
     }
 
-    private void refuseWaiting() {
-        for (PendingProposal pending = waiting.poll(); pending != null; pending = waiting.poll()) {
-            waitingCount.decrementAndGet();
-            refuse(pending);
+    private void failQueued() {
+        for (PendingProposal pending = queued.poll(); pending != null; pending = queued.poll()) {
+            queuedCount.decrementAndGet();
+            failAsStopping(pending);
         }
     }
 
-    private static void refuse(PendingProposal pending) {
-        pending.answer.completeExceptionally(new DefinitionsUnavailableException("this node is stopping"));
+    private static void failAsStopping(PendingProposal pending) {
+        pending.result.completeExceptionally(new DefinitionsUnavailableException("this node is stopping"));
     }
 }

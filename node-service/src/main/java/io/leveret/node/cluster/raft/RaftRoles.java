@@ -24,7 +24,7 @@ public record RaftRoles(@Nullable NodeName leader, List<NodeName> voters, List<N
         List<NodeName> learners = voters.contains(store.localNode())
                 ? RatisInternals.appenders(division)
                         .map(each -> new NodeName(each.getFollowerId().toString()))
-                        .filter(each -> !voters.contains(each))
+                        .filter(node -> !voters.contains(node))
                         .toList()
                 : List.of(store.localNode());
         return new RaftRoles(store.raftLeader(), voters, learners);

@@ -17,19 +17,19 @@ final class RaftTls {
     private RaftTls() {}
 
     /** Ratis builds its clients itself. They ask these managers in each handshake. */
-    static GrpcTlsConfig clients(TlsMaterial tls) {
-        return new GrpcTlsConfig(tls.keys(), tls.authorities(), true);
+    static GrpcTlsConfig clientConfig(TlsMaterial tls) {
+        return new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true);
     }
 
     /** Replaces the context of Ratis, which would ask for certificates of the CAs that it saw at its start. */
-    static SslContext server(TlsMaterial tls) {
-        SSLEngine sample = tls.context().createSSLEngine();
-        sample.setUseClientMode(false);
-        TlsProtocols.restrict(sample);
+    static SslContext serverContext(TlsMaterial tls) {
+        SSLEngine templateEngine = tls.context().createSSLEngine();
+        templateEngine.setUseClientMode(false);
+        TlsProtocols.restrict(templateEngine);
         return new JdkSslContext(
                 tls.context(),
                 false,
-                List.of(sample.getEnabledCipherSuites()),
+                List.of(templateEngine.getEnabledCipherSuites()),
                 IdentityCipherSuiteFilter.INSTANCE,
                 new ApplicationProtocolConfig(
                         ApplicationProtocolConfig.Protocol.ALPN,
@@ -37,7 +37,7 @@ final class RaftTls {
                         ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                         ApplicationProtocolNames.HTTP_2),
                 ClientAuth.REQUIRE,
-                sample.getEnabledProtocols(),
+                templateEngine.getEnabledProtocols(),
                 false);
     }
 }

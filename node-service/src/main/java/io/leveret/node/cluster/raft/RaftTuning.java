@@ -12,21 +12,21 @@ import org.apache.ratis.util.TimeDuration;
 /** The settings of Ratis, with the reasons for those that differ from the defaults. */
 final class RaftTuning {
     /** The largest command in bytes. A batch for many queues must stay below it. */
-    static final int COMMAND_BYTES_MAX = 4 << 20;
+    static final int MAX_COMMAND_BYTES = 4 << 20;
 
-    private static final int WRITE_BUFFER_EXTRA = 64 << 10;
+    private static final int WRITE_BUFFER_MARGIN_BYTES = 64 << 10;
     /** Ratis keeps the entries of the newest files in memory, so small files need less of it. */
     private static final int SEGMENT_BYTES = 1 << 20;
 
     private static final int SEGMENTS_IN_MEMORY = 2;
     private static final int PREALLOCATED_BYTES = 1 << 20;
     private static final int SNAPSHOT_CHUNK_BYTES = 1 << 20;
-    private static final int SNAPSHOTS_KEPT = 2;
+    private static final int RETAINED_SNAPSHOTS = 2;
     private static final int PURGE_GAP = 1024;
-    private static final int ENTRIES_KEPT = 5_000;
-    private static final long CLOSE_HOURS = 24;
-    private static final long REQUEST_SECONDS = 3;
-    private static final long ALONE_MILLIS = 100;
+    private static final int RETAINED_ENTRIES = 5_000;
+    private static final long CLOSE_THRESHOLD_HOURS = 24;
+    private static final long REQUEST_TIMEOUT_SECONDS = 3;
+    private static final long SINGLE_NODE_ELECTION_MILLIS = 100;
 
     private RaftTuning() {}
 
@@ -37,37 +37,37 @@ final class RaftTuning {
         RaftServerConfigKeys.setStorageFreeSpaceMin(properties, SizeInBytes.valueOf(0));
         // After a long freeze the process must continue. By default Ratis would close its group and leave the node
         // without metadata.
-        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(CLOSE_HOURS, TimeUnit.HOURS));
+        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(CLOSE_THRESHOLD_HOURS, TimeUnit.HOURS));
         GrpcConfigKeys.Server.setHost(properties, settings.listenAddress());
-        GrpcConfigKeys.Server.setPort(properties, settings.self().port());
-        timeouts(properties, settings);
-        log(properties);
+        GrpcConfigKeys.Server.setPort(properties, settings.localVoter().port());
+        configureTimeouts(properties, settings);
+        configureLog(properties);
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-        RaftServerConfigKeys.Read.setTimeout(properties, seconds(REQUEST_SECONDS));
+        RaftServerConfigKeys.Read.setTimeout(properties, seconds(REQUEST_TIMEOUT_SECONDS));
         // Ratis's lease depends on clocks, and an up-to-date read must not: see TermCheck.
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, settings.snapshotEntries());
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
-        RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, SNAPSHOTS_KEPT);
+        RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, RETAINED_SNAPSHOTS);
         return properties;
     }
 
-    private static void timeouts(RaftProperties properties, MetadataSettings settings) {
-        TimeDuration min = millis(settings.electionMin().toMillis());
-        TimeDuration max = millis(settings.electionMax().toMillis());
+    private static void configureTimeouts(RaftProperties properties, MetadataSettings settings) {
+        TimeDuration min = millis(settings.minElectionTimeout().toMillis());
+        TimeDuration max = millis(settings.maxElectionTimeout().toMillis());
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
         // A node that is alone has no leader to wait for.
-        long first = settings.voters().size() == 1
-                ? ALONE_MILLIS
-                : settings.electionMin().toMillis();
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(first / 2));
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(first));
-        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, seconds(REQUEST_SECONDS));
-        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, seconds(REQUEST_SECONDS));
+        long firstElectionMillis = settings.voters().size() == 1
+                ? SINGLE_NODE_ELECTION_MILLIS
+                : settings.minElectionTimeout().toMillis();
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(firstElectionMillis / 2));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(firstElectionMillis));
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, seconds(REQUEST_TIMEOUT_SECONDS));
+        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, seconds(REQUEST_TIMEOUT_SECONDS));
         // No call id is used twice. By default an idle node would keep the replies of its last busy minute.
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, seconds(REQUEST_SECONDS));
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, seconds(REQUEST_TIMEOUT_SECONDS));
         // By default the leader waits a millisecond between two entries, and 5 s before it calls a follower that was
         // away.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
@@ -76,12 +76,12 @@ final class RaftTuning {
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
     }
 
-    private static void log(RaftProperties properties) {
-        SizeInBytes command = SizeInBytes.valueOf(COMMAND_BYTES_MAX);
-        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, command);
+    private static void configureLog(RaftProperties properties) {
+        SizeInBytes maxCommandSize = SizeInBytes.valueOf(MAX_COMMAND_BYTES);
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, maxCommandSize);
         // The server starts only if this is some bytes larger than the limit above.
         RaftServerConfigKeys.Log.setWriteBufferSize(
-                properties, SizeInBytes.valueOf(COMMAND_BYTES_MAX + WRITE_BUFFER_EXTRA));
+                properties, SizeInBytes.valueOf(MAX_COMMAND_BYTES + WRITE_BUFFER_MARGIN_BYTES));
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(SEGMENT_BYTES));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, SEGMENTS_IN_MEMORY);
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(PREALLOCATED_BYTES));
@@ -96,7 +96,7 @@ final class RaftTuning {
         // later.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, PURGE_GAP);
-        RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, ENTRIES_KEPT);
+        RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, RETAINED_ENTRIES);
     }
 
     private static TimeDuration millis(long count) {

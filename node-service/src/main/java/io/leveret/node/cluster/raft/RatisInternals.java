@@ -20,31 +20,33 @@ import org.apache.ratis.util.PeerProxyMap;
  * when this class is loaded, so {@code RatisInternalsTest} fails with a release of Ratis that lacks one.
  */
 final class RatisInternals {
-    private static final String IMPL = "org.apache.ratis.server.impl.";
-    private static final String SERVER = IMPL + "RaftServerImpl";
-    private static final String PEER_AND_PROXY = "org.apache.ratis.util.PeerProxyMap$PeerAndProxy";
+    private static final String IMPL_PACKAGE = "org.apache.ratis.server.impl.";
+    private static final String SERVER_CLASS = IMPL_PACKAGE + "RaftServerImpl";
+    private static final String PEER_AND_PROXY_CLASS = "org.apache.ratis.util.PeerProxyMap$PeerAndProxy";
 
-    private static final Method ROLE = method(SERVER, "getRole");
-    private static final Method STATE = method(SERVER, "getState");
-    private static final Method START_AS_PEER = method(SERVER, "startAsPeer", RaftPeerRole.class);
-    private static final Method TO_FOLLOWER =
-            method(SERVER, "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
-    private static final Method PAUSE_ELECTIONS = method(IMPL + "RoleInfo", "setLeaderElectionPause", boolean.class);
-    private static final Method LEADER_STATE = method(IMPL + "RoleInfo", "getLeaderState");
-    private static final Method APPENDERS = method(IMPL + "LeaderStateImpl", "getLogAppenders");
-    private static final Method UPDATER = method(IMPL + "ServerState", "getStateMachineUpdater");
-    private static final Method WAKE_UPDATER = method(IMPL + "StateMachineUpdater", "notifyUpdater");
-    private static final Method SEND_FROM = method(GrpcLogAppender.class.getName(), "updateNextIndex", long.class);
-    private static final Field PEERS = field(PeerProxyMap.class, "peers");
-    private static final Field PEERS_LOCK = field(PeerProxyMap.class, "resetLock");
-    private static final Method PEER = method(PEER_AND_PROXY, "getPeer");
-    private static final Method TAKE_PROXY = method(PEER_AND_PROXY, "setNullProxyAndClose");
+    private static final Method GET_ROLE = findMethod(SERVER_CLASS, "getRole");
+    private static final Method GET_STATE = findMethod(SERVER_CLASS, "getState");
+    private static final Method START_AS_PEER = findMethod(SERVER_CLASS, "startAsPeer", RaftPeerRole.class);
+    private static final Method CHANGE_TO_FOLLOWER =
+            findMethod(SERVER_CLASS, "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
+    private static final Method PAUSE_ELECTIONS =
+            findMethod(IMPL_PACKAGE + "RoleInfo", "setLeaderElectionPause", boolean.class);
+    private static final Method GET_LEADER_STATE = findMethod(IMPL_PACKAGE + "RoleInfo", "getLeaderState");
+    private static final Method GET_LOG_APPENDERS = findMethod(IMPL_PACKAGE + "LeaderStateImpl", "getLogAppenders");
+    private static final Method GET_UPDATER = findMethod(IMPL_PACKAGE + "ServerState", "getStateMachineUpdater");
+    private static final Method WAKE_UPDATER = findMethod(IMPL_PACKAGE + "StateMachineUpdater", "notifyUpdater");
+    private static final Method UPDATE_NEXT_INDEX =
+            findMethod(GrpcLogAppender.class.getName(), "updateNextIndex", long.class);
+    private static final Field PEERS = findField(PeerProxyMap.class, "peers");
+    private static final Field PEERS_LOCK = findField(PeerProxyMap.class, "resetLock");
+    private static final Method GET_PEER = findMethod(PEER_AND_PROXY_CLASS, "getPeer");
+    private static final Method DETACH_PROXY = findMethod(PEER_AND_PROXY_CLASS, "setNullProxyAndClose");
 
     private RatisInternals() {}
 
     /** Lets a joining node vote. Ratis starts it only when the leader has added it. */
     static void startAsFollower(RaftServer.Division division) {
-        call(START_AS_PEER, division, RaftPeerRole.FOLLOWER);
+        invoke(START_AS_PEER, division, RaftPeerRole.FOLLOWER);
     }
 
     /**
@@ -52,29 +54,29 @@ final class RatisInternals {
      * must begin. It also runs on a thread pool, where a resume could overtake a pause.
      */
     static void pauseElections(RaftServer.Division division, boolean isPaused) {
-        call(PAUSE_ELECTIONS, call(ROLE, division), isPaused);
+        invoke(PAUSE_ELECTIONS, invoke(GET_ROLE, division), isPaused);
     }
 
     /** A node that became a candidate while elections were paused has no timer, and no public call starts one. */
     static void becomeFollower(RaftServer.Division division) {
-        call(TO_FOLLOWER, division, division.getInfo().getCurrentTerm(), false, "is a voter");
+        invoke(CHANGE_TO_FOLLOWER, division, division.getInfo().getCurrentTerm(), false, "is a voter");
     }
 
     /** What sends the log to each follower; empty if this node does not lead. The public view omits learners. */
     @SuppressWarnings("unchecked") // the method has this type
     static Stream<LogAppender> appenders(RaftServer.Division division) {
-        return ((Optional<?>) call(LEADER_STATE, call(ROLE, division)))
-                .stream().flatMap(leader -> (Stream<LogAppender>) call(APPENDERS, leader));
+        return ((Optional<?>) invoke(GET_LEADER_STATE, invoke(GET_ROLE, division)))
+                .stream().flatMap(leader -> (Stream<LogAppender>) invoke(GET_LOG_APPENDERS, leader));
     }
 
     /** The public calls set the index without the sender's lock, and a sender that is building a request then throws. */
-    static void sendFrom(LogAppender sender, long index) {
-        call(SEND_FROM, sender, index);
+    static void setNextIndex(LogAppender appender, long index) {
+        invoke(UPDATE_NEXT_INDEX, appender, index);
     }
 
     /** The commit index can be raised in public, but the applying thread would notice only after 100 ms. */
-    static void wakeApplyingThread(RaftServer.Division division) {
-        call(WAKE_UPDATER, call(UPDATER, call(STATE, division)));
+    static void wakeApplyThread(RaftServer.Division division) {
+        invoke(WAKE_UPDATER, invoke(GET_UPDATER, invoke(GET_STATE, division)));
     }
 
     /**
@@ -82,21 +84,22 @@ final class RatisInternals {
      *
      * @return the connection to the former address, which the caller closes
      */
-    static Optional<Closeable> replaceAddress(PeerProxyMap<?> table, RaftPeer peer) {
-        Map<?, ?> byName = (Map<?, ?>) value(PEERS, table);
-        Object former;
-        synchronized (value(PEERS_LOCK, table)) {
-            former = byName.get(peer.getId());
-            if (former == null || ((RaftPeer) call(PEER, former)).getAddress().equals(peer.getAddress())) {
+    static Optional<Closeable> replaceAddress(PeerProxyMap<?> proxies, RaftPeer peer) {
+        Map<?, ?> peersById = (Map<?, ?>) readField(PEERS, proxies);
+        Object previous;
+        synchronized (readField(PEERS_LOCK, proxies)) {
+            previous = peersById.get(peer.getId());
+            if (previous == null
+                    || ((RaftPeer) invoke(GET_PEER, previous)).getAddress().equals(peer.getAddress())) {
                 return Optional.empty();
             }
-            byName.remove(peer.getId());
-            table.addRaftPeers(List.of(peer));
+            peersById.remove(peer.getId());
+            proxies.addRaftPeers(List.of(peer));
         }
-        return ((Optional<?>) call(TAKE_PROXY, former)).map(Closeable.class::cast);
+        return ((Optional<?>) invoke(DETACH_PROXY, previous)).map(Closeable.class::cast);
     }
 
-    private static Method method(String owner, String name, Class<?>... parameters) {
+    private static Method findMethod(String owner, String name, Class<?>... parameters) {
         try {
             Method method = Class.forName(owner, false, RaftServer.class.getClassLoader())
                     .getDeclaredMethod(name, parameters);
@@ -107,7 +110,7 @@ final class RatisInternals {
         }
     }
 
-    private static Field field(Class<?> owner, String name) {
+    private static Field findField(Class<?> owner, String name) {
         try {
             Field field = owner.getDeclaredField(name);
             field.setAccessible(true);
@@ -117,7 +120,7 @@ final class RatisInternals {
         }
     }
 
-    private static Object call(Method method, Object target, Object... arguments) {
+    private static Object invoke(Method method, Object target, Object... arguments) {
         try {
             return method.invoke(target, arguments);
         } catch (IllegalAccessException | InvocationTargetException e) {
@@ -125,7 +128,7 @@ final class RatisInternals {
         }
     }
 
-    private static Object value(Field field, Object target) {
+    private static Object readField(Field field, Object target) {
         try {
             return field.get(target);
         } catch (IllegalAccessException e) {

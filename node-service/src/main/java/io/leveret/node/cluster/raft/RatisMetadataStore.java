@@ -53,16 +53,16 @@ import org.jspecify.annotations.Nullable;
  * stops, because it would continue with old metadata.
  */
 public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
-    private static final long BUSY_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long FAST_POLL_NANOS = Duration.ofMillis(100).toNanos();
 
-    private static final long CALM_NANOS = Duration.ofMillis(500).toNanos();
-    private static final long FORMING_NANOS = Duration.ofMillis(250).toNanos();
+    private static final long IDLE_POLL_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long FORMATION_POLL_NANOS = Duration.ofMillis(250).toNanos();
 
     private final MetadataSettings settings;
     private final NodeIdentity identity;
-    private final ChangeProposer placing;
+    private final ChangeProposer changeProposals;
     private final NodeClock clock;
-    private final FaultHandler faults;
+    private final FaultHandler faultHandler;
     /** Written by the applying thread. */
     private volatile ClusterImage image = ClusterImage.EMPTY;
 
@@ -80,14 +80,14 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private final MajorityMonitor majority;
     private volatile @Nullable Worker worker;
 
-    private final RaftMaintenance upkeep;
-    private final VoterRemoval removal;
-    private final Queue<NodeName> reachable = new ConcurrentLinkedQueue<>();
+    private final RaftMaintenance maintenance;
+    private final VoterRemoval voterRemoval;
+    private final Queue<NodeName> pendingReconnects = new ConcurrentLinkedQueue<>();
     private final ElectionTrigger elections;
     private final List<Runnable> electionListeners = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean isElected = new AtomicBoolean();
+    private final AtomicBoolean hasNewLeader = new AtomicBoolean();
     private volatile MetadataPropagation propagation = new MetadataPropagation.Local(this::cluster);
-    private volatile Consumer<AuthoredChange> ownChanges = change -> {};
+    private volatile Consumer<AuthoredChange> ownChangeListener = change -> {};
     private volatile boolean isClosing;
 
     /**
@@ -99,35 +99,35 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     public RatisMetadataStore(
             MetadataSettings settings,
             NodeIdentity identity,
-            ReplicaSelector choice,
+            ReplicaSelector replicaSelector,
             NodeClock clock,
-            FaultHandler faults)
+            FaultHandler faultHandler)
             throws IOException {
         this.settings = settings;
         this.identity = identity;
-        this.placing = new ChangeProposer(this, choice, this::propose);
+        this.changeProposals = new ChangeProposer(this, replicaSelector, this::propose);
         this.clock = clock;
 
-        this.faults = faults;
-        this.removal = new VoterRemoval(settings, faults, clock.nanoTime());
-        FileTree.createFolders(settings.folder());
+        this.faultHandler = faultHandler;
+        this.voterRemoval = new VoterRemoval(settings, faultHandler, clock.nanoTime());
+        FileTree.createDirectories(settings.folder());
 
-        ForceBoot.finish(settings);
-        MetadataDirectory.refuseForeign(settings);
-        MetadataCorruptionCheck.setAside(settings, identity.boot());
-        MemberState state = settings.state();
+        ForceBoot.completePreparation(settings);
+        MetadataDirectory.rejectForeignLog(settings);
+        MetadataCorruptionCheck.setAsideIfCorrupt(settings, identity.boot());
+        MemberState state = settings.readState();
         this.raft = new LocalRaftServer(
                 settings,
                 state,
-                group -> new MetadataStateMachine(new StateMachineCallbacks(), faults),
-                commits::written);
-        this.upkeep = new RaftMaintenance(raft, settings.snapshotEntries(), clock.nanoTime());
+                group -> new MetadataStateMachine(new StateMachineCallbacks(), faultHandler),
+                commits::onLogWritten);
+        this.maintenance = new RaftMaintenance(raft, settings.snapshotEntries(), clock.nanoTime());
         this.elections = new ElectionTrigger(raft, settings, this::wake, clock.nanoTime());
         this.formation = new GroupFormation(settings, state, raft);
-        this.proposer = new RaftProposer(settings.node(), identity, raft, settings.proposalDeadline(), this::catchUp);
-        this.reads = new BarrierReads(raft, settings.proposalDeadline(), this::wake);
+        this.proposer = new RaftProposer(settings.node(), identity, raft, settings.proposalTimeout(), this::catchUp);
+        this.reads = new BarrierReads(raft, settings.proposalTimeout(), this::wake);
         this.majority = new MajorityMonitor(
-                raft, reads, new MajorityState(settings.pauseAfter(), clock.nanoTime()), this::caughtUp);
+                raft, reads, new MajorityState(settings.pauseAfter(), clock.nanoTime()), this::onCaughtUp);
     }
 
     /**
@@ -136,7 +136,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
      */
     public CompletionStage<@Nullable Void> start() throws IOException {
         raft.start();
-        worker = Worker.start("metadata", this::step, faults);
+        worker = Worker.start("metadata", this::step, faultHandler);
         return started;
     }
 
@@ -144,108 +144,108 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
      * A node can be reached again, so Raft gets new connections to it. After a partition TCP uses an old connection only
      * after a pause, which is up to as long as the partition was. Any thread.
      */
-    public void reachableAgain(NodeName node) {
-        reachable.add(node);
+    public void onNodeReachable(NodeName node) {
+        pendingReconnects.add(node);
         wake();
     }
 
     /** The process of a node has ended. If it was the Raft leader, the others elect another one at once. Any thread. */
-    public void processEnded(NodeName node) {
-        elections.processEnded(node);
+    public void onProcessExited(NodeName node) {
+        elections.onProcessExited(node);
     }
 
     /** From now on a silent Raft leader is replaced right after the election timeout. Any thread. */
-    public void replaceSilentLeaders() {
-        elections.watchSilence();
+    public void enableLeaderSilenceDetection() {
+        elections.enableSilenceDetection();
     }
 
     private void wake() {
-        Worker running = worker;
-        if (running != null) {
-            running.ring();
+        Worker currentWorker = worker;
+        if (currentWorker != null) {
+            currentWorker.wakeUp();
         }
     }
 
     private long step() {
         try {
-            if (!raft.hasEnded() || isClosing) {
+            if (!raft.isGroupClosed() || isClosing) {
                 return stepWithRaft();
             }
         } catch (IllegalStateException e) {
             // Ratis may close its log during a step.
-            if (!raft.hasEnded()) {
+            if (!raft.isGroupClosed()) {
                 throw e;
             }
         }
         if (!isClosing) {
-            removal.raftEnded(clock.nanoTime());
+            voterRemoval.onRaftStopped(clock.nanoTime());
         }
-        return CALM_NANOS;
+        return IDLE_POLL_NANOS;
     }
 
     private long stepWithRaft() {
-        for (NodeName each = reachable.poll(); each != null; each = reachable.poll()) {
-            raft.reconnect(RaftPeerId.valueOf(each.value()));
+        for (NodeName node = pendingReconnects.poll(); node != null; node = pendingReconnects.poll()) {
+            raft.reconnect(RaftPeerId.valueOf(node.value()));
         }
         if (!formation.step()) {
-            return FORMING_NANOS;
+            return FORMATION_POLL_NANOS;
         }
         long now = clock.nanoTime();
-        formation.noteIfRecorded(image);
-        upkeep.step(image, now);
-        removal.step(raft, formation, image, hasMajority(), now);
-        if (isElected.getAndSet(false)) {
+        formation.markJoinedIfRecorded(image);
+        maintenance.step(image, now);
+        voterRemoval.step(raft, formation, image, hasMajority(), now);
+        if (hasNewLeader.getAndSet(false)) {
             // What was sent to a silent leader would fail only after seconds.
             proposer.resend(now);
             reads.resend(now);
             electionListeners.forEach(Runnable::run);
         }
-        long wait = elections.step(now, this::voters);
+        long waitNanos = elections.step(now, this::voters);
         majority.step(now);
-        boolean isCalm = majority.hasMajority() && raft.leader() != null;
-        wait = sooner(Math.min(wait, isCalm ? CALM_NANOS : BUSY_NANOS), proposer.step(now));
-        wait = sooner(wait, commits.step(raft.division(), formation.generation(), reads, now));
-        return sooner(wait, reads.step(now));
+        boolean isStable = majority.hasMajority() && raft.leader() != null;
+        waitNanos = minDelay(Math.min(waitNanos, isStable ? IDLE_POLL_NANOS : FAST_POLL_NANOS), proposer.step(now));
+        waitNanos = minDelay(waitNanos, commits.step(raft.division(), formation.generation(), reads, now));
+        return minDelay(waitNanos, reads.step(now));
     }
 
     /** The way out of the Raft group. */
-    public VoterRemoval removal() {
-        return removal;
+    public VoterRemoval voterRemoval() {
+        return voterRemoval;
     }
 
     @Override
-    public CompletionStage<?> voteEnded(NodeName node) {
-        return removal.voteEnded(node);
+    public CompletionStage<?> whenVoterRemoved(NodeName node) {
+        return voterRemoval.whenVoterRemoved(node);
     }
 
-    private static long sooner(long nanos, @Nullable Long other) {
-        return other == null ? nanos : Math.min(nanos, other);
+    private static long minDelay(long nanos, @Nullable Long otherNanos) {
+        return otherNanos == null ? nanos : Math.min(nanos, otherNanos);
     }
 
     /**
      * Suspends this node, for example because its disk hangs: it gives up the Raft leadership, and counts as without a
      * majority. Any thread.
      *
-     * @param isSuspendedNow false: the node catches up with the majority, and belongs to it again
+     * @param suspended false: the node catches up with the majority, and belongs to it again
      */
-    public void suspend(boolean isSuspendedNow) {
-        majority.suspend(isSuspendedNow);
+    public void suspend(boolean suspended) {
+        majority.setSuspended(suspended);
         wake();
     }
 
     /** Whether the other voters are a majority without this node. */
-    public boolean isDispensable() {
-        int voters = raft.members().size();
+    public boolean hasMajorityWithoutSelf() {
+        int voters = raft.currentVoters().size();
         return voters - 1 > voters / 2;
     }
 
     /** Finishes the start, once this node has caught up with a majority. Returns whether it had started before. */
-    private boolean caughtUp() {
+    private boolean onCaughtUp() {
         if (started.isDone()) {
             return true;
         }
         try {
-            BootCheck.whenCaughtUp(settings, identity, image, formation.hadLog());
+            BootCheck.verifyBoot(settings, identity, image, formation.hadLog());
             raiseGeneration();
         } catch (IOException e) {
             started.completeExceptionally(e);
@@ -278,69 +278,71 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
      */
     private final class StateMachineCallbacks implements MetadataStateMachine.Listener {
         @Override
-        public Runnable applied(
-                LogPosition entry, ProposalId op, Outcome outcome, ClusterDelta delta, ClusterImage next) {
+        public Runnable onCommandApplied(
+                LogPosition entry, ProposalId op, Outcome outcome, ClusterDelta delta, ClusterImage newImage) {
             DefinitionsImage before = image.definitions();
-            ClusterNode own = image.node(settings.node());
-            if (own != null && own.boot() == identity.boot() && !next.isMember(own.name())) {
-                removal.forgottenItself();
+            ClusterNode localNode = image.node(settings.node());
+            if (localNode != null && localNode.boot() == identity.boot() && !newImage.isMember(localNode.name())) {
+                voterRemoval.onSelfRemoved();
             }
-            if (!before.equals(next.definitions()) || image.generation() != next.generation()) {
+            if (!before.equals(newImage.definitions()) || image.generation() != newImage.generation()) {
                 definitionsVersion = entry;
             }
             boolean hasChanged =
-                    !delta.equals(ClusterDelta.NONE) || !image.addresses().equals(next.addresses());
+                    !delta.equals(ClusterDelta.NONE) || !image.addresses().equals(newImage.addresses());
             if (hasChanged) {
-                show(delta, next);
+                publishImage(delta, newImage);
             } else {
-                image = next;
+                image = newImage;
             }
-            String author = before.equals(next.definitions()) ? null : proposer.author(op);
+            String author = before.equals(newImage.definitions()) ? null : proposer.author(op);
             if (author != null) {
-                ownChanges.accept(new AuthoredChange(author, delta.definitions(), before, next.definitions()));
+                ownChangeListener.accept(
+                        new AuthoredChange(author, delta.definitions(), before, newImage.definitions()));
             }
 
-            delta.nodes().stream().filter(each -> next.node(each) == null).forEach(removal::forgotten);
+            delta.nodes().stream().filter(node -> newImage.node(node) == null).forEach(voterRemoval::onNodeRemoved);
             return () -> {
-                if (proposer.applied(op, outcome) && proposer.hasWaiting()) {
+                if (proposer.onApplied(op, outcome) && proposer.hasQueued()) {
                     wake();
                 }
             };
         }
 
-        private void show(ClusterDelta delta, ClusterImage next) {
-            earlyListeners.forEach(each -> each.changed(delta, next));
-            image = next;
-            listeners.forEach(each -> each.changed(delta, next));
+        private void publishImage(ClusterDelta delta, ClusterImage newImage) {
+            earlyListeners.forEach(listener -> listener.onMetadataChanged(delta, newImage));
+            image = newImage;
+            listeners.forEach(listener -> listener.onMetadataChanged(delta, newImage));
         }
 
         @Override
-        public void reached(LogPosition entry) {
+        public void onEntryApplied(LogPosition entry) {
             commits.applied(entry);
         }
 
         @Override
-        public void reloaded(LogPosition at, ClusterImage next) {
-            definitionsVersion = at;
-            show(ClusterDelta.RELOAD, next);
-            commits.applied(at);
+        public void onSnapshotLoaded(LogPosition position, ClusterImage newImage) {
+            definitionsVersion = position;
+            publishImage(ClusterDelta.RELOAD, newImage);
+            commits.applied(position);
             // The first image is loaded while this store is constructed.
             if (worker != null) {
-                proposer.reloaded(next);
+                proposer.onImageReloaded(newImage);
             }
         }
 
         @Override
-        public void elected() {
-            isElected.set(true);
+        public void onLeaderElected() {
+            hasNewLeader.set(true);
             wake();
         }
 
         @Override
-        public void closedByItself() {
+        public void onUnexpectedClose() {
             if (!isClosing) {
-                removal.excluded("this node was removed from the Raft group. If the cluster has forgotten this node,"
-                        + " start it again and use join_cluster or reset, which keep its messages");
+                voterRemoval.onExcluded(
+                        "this node was removed from the Raft group. If the cluster has forgotten this node,"
+                                + " start it again and use join_cluster or reset, which keep its messages");
             }
         }
     }
@@ -356,15 +358,15 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /** A barrier makes the Raft leader tell all followers of a commit. Of definitions they hear by {@link #whenPropagated}. */
-    private void catchUp(ClusterCommand command, LogPosition point) {
-        reach(point);
+    private void catchUp(ClusterCommand command, LogPosition position) {
+        whenApplied(position);
         if (!(command instanceof ClusterCommand.Define || command instanceof ClusterCommand.Declare)) {
             clusterUpToDate();
         }
     }
 
     /** The last entry that this node has applied. Any thread. */
-    public LogPosition applied() {
+    public LogPosition lastApplied() {
         return commits.applied();
     }
 
@@ -379,28 +381,28 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /** Completes when this node has applied an entry that another node has applied; fails without a majority. Any thread. */
-    public CompletionStage<?> reach(LogPosition point) {
-        return commits.reach(point, clock.nanoTime());
+    public CompletionStage<?> whenApplied(LogPosition position) {
+        return commits.whenApplied(position, clock.nanoTime());
     }
 
     @Override
     public CompletionStage<Outcome> propose(ClusterCommand command) {
-        CompletionStage<Outcome> answer = propose(command, BY_ITSELF);
-        if (command.holdsUpConfirms()) {
-            answer.thenRun(() -> propagation.announce(applied()));
+        CompletionStage<Outcome> result = propose(command, INTERNAL_AUTHOR);
+        if (command.blocksConfirms()) {
+            result.thenRun(() -> propagation.announce(lastApplied()));
         }
-        return answer;
+        return result;
     }
 
     private CompletionStage<Outcome> propose(ClusterCommand command, String author) {
-        CompletableFuture<Outcome> answer = proposer.propose(command, author, clock.nanoTime());
+        CompletableFuture<Outcome> result = proposer.propose(command, author, clock.nanoTime());
         wake();
-        return answer;
+        return result;
     }
 
     /** Called once, before {@link #start}. It is not an argument of the constructor, because it depends on this store. */
-    public void propagateWith(MetadataPropagation linked) {
-        propagation = linked;
+    public void setPropagation(MetadataPropagation newPropagation) {
+        propagation = newPropagation;
     }
 
     @Override
@@ -425,8 +427,8 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
      *
      * @param listener called in order, on the applying thread, which must not be blocked
      */
-    public void reportOwnChanges(Consumer<AuthoredChange> listener) {
-        ownChanges = listener;
+    public void setOwnChangeListener(Consumer<AuthoredChange> listener) {
+        ownChangeListener = listener;
     }
 
     /**
@@ -435,21 +437,22 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
      */
     @Override
     public CompletionStage<Outcome> submit(DefinitionChange change, String author) {
-        return placing.submit(change, author)
+        return changeProposals
+                .submit(change, author)
                 .thenCompose(outcome -> outcome.isRefused()
                         ? CompletableFuture.completedFuture(outcome)
-                        : whenPropagated().thenApply(done -> outcome));
+                        : whenPropagated().thenApply(ignored -> outcome));
     }
 
     @Override
     public CompletionStage<ClusterImage> clusterUpToDate() {
-        CompletableFuture<@Nullable Void> barrier = reads.ask(clock.nanoTime());
+        CompletableFuture<@Nullable Void> barrier = reads.request(clock.nanoTime());
         wake();
-        return barrier.thenApply(done -> cluster());
+        return barrier.thenApply(ignored -> cluster());
     }
 
     @Override
-    public CompletionStage<DefinitionsImage> upToDate() {
+    public CompletionStage<DefinitionsImage> fetchLatest() {
         return clusterUpToDate().thenApply(ClusterImage::definitions);
     }
 
@@ -465,10 +468,10 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     @Override
     public void addListener(DefinitionsListener listener) {
-        listeners.add(new IsolatingListener((delta, next) -> {
+        listeners.add(new IsolatingListener((delta, newImage) -> {
             DefinitionsDelta definitions = delta.definitions();
             if (!definitions.equals(DefinitionsDelta.NONE)) {
-                listener.changed(definitions, next.definitions());
+                listener.onChanged(definitions, newImage.definitions());
             }
         }));
     }
@@ -480,7 +483,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     @Override
     public DefinitionLimits limits() {
-        return placing.limits();
+        return changeProposals.limits();
     }
 
     @Override
@@ -505,7 +508,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     @Override
-    public void onRaftLeader(Runnable task) {
+    public void addRaftLeaderListener(Runnable task) {
         electionListeners.add(task);
     }
 
@@ -515,13 +518,13 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     @Override
-    public boolean isAnsweredBy(NodeName node) {
-        return raft.isAnsweredBy(RaftPeerId.valueOf(node.value()), settings.electionMax());
+    public boolean hasRecentResponseFrom(NodeName node) {
+        return raft.hasRecentResponseFrom(RaftPeerId.valueOf(node.value()), settings.maxElectionTimeout());
     }
 
     /** Whether this node is the Raft leader, and the other one has not answered it for so long. */
-    public boolean isSilent(NodeName node, Duration time) {
-        return raft.isLeader() && !raft.isAnsweredBy(RaftPeerId.valueOf(node.value()), time);
+    public boolean isUnresponsive(NodeName node, Duration timeout) {
+        return raft.isLeader() && !raft.hasRecentResponseFrom(RaftPeerId.valueOf(node.value()), timeout);
     }
 
     @Override
@@ -540,7 +543,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     /** The current voters. */
     public Set<NodeName> voters() {
-        return raft.members().stream()
+        return raft.currentVoters().stream()
                 .map(each -> new NodeName(each.getId().toString()))
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -554,9 +557,9 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     @Override
     public void close() throws IOException {
         isClosing = true;
-        Worker running = worker;
-        if (running != null) {
-            running.close();
+        Worker currentWorker = worker;
+        if (currentWorker != null) {
+            currentWorker.close();
         }
         elections.close();
         proposer.close();

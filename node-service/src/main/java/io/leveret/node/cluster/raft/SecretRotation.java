@@ -19,19 +19,19 @@ public final class SecretRotation {
     private SecretRotation() {}
 
     /** Does nothing if the data fits the secret. The caller holds the lock of the data directory. */
-    public static void adopt(MetadataSettings settings) throws IOException {
-        MemberState state = settings.state();
+    public static void rotate(MetadataSettings settings) throws IOException {
+        MemberState state = settings.readState();
         if (state.log() != MemberState.LogState.FOREIGN || state.isResetting()) {
             return;
         }
-        Path folder = settings.folder();
-        List<Path> groups = MetadataDirectory.groups(folder);
-        if (groups.size() > 1 || state.forced() != null) {
-            throw new IOException("LEVERET_SECRET_CHANGED: the data in " + folder + " has an unfinished force_boot."
+        Path directory = settings.folder();
+        List<Path> groups = MetadataDirectory.listGroups(directory);
+        if (groups.size() > 1 || state.forcedBootRemovals() != null) {
+            throw new IOException("LEVERET_SECRET_CHANGED: the data in " + directory + " has an unfinished force_boot."
                     + " Start the node once with its former secret");
         }
-        Files.move(groups.get(0), settings.group(state.generation()), StandardCopyOption.ATOMIC_MOVE);
-        AtomicFile.fsyncFolder(folder);
+        Files.move(groups.get(0), settings.groupDirectory(state.generation()), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.fsyncDirectory(directory);
         LOG.warn("the data now belongs to the new cluster secret. Remove LEVERET_SECRET_CHANGED from the settings");
     }
 }

@@ -31,40 +31,40 @@ final class StoredLog {
     private StoredLog() {}
 
     /** The metadata after the last entry. */
-    static ClusterImage image(Path group) throws IOException {
-        return replay(group, (delta, image) -> {});
+    static ClusterImage readImage(Path groupDirectory) throws IOException {
+        return replay(groupDirectory, (delta, image) -> {});
     }
 
-    /** As {@link #image}. @param listener gets the snapshot as a reload, and then each command */
-    static ClusterImage replay(Path group, MetadataListener listener) throws IOException {
-        Path snapshot = snapshot(group);
-        long covered = snapshot == null ? -1 : index(snapshot);
+    /** As {@link #readImage}. @param listener gets the snapshot as a reload, and then each command */
+    static ClusterImage replay(Path groupDirectory, MetadataListener listener) throws IOException {
+        Path snapshot = latestSnapshot(groupDirectory);
+        long snapshotIndex = snapshot == null ? -1 : index(snapshot);
         try {
             ClusterImage[] image = {
                 snapshot == null ? ClusterImage.EMPTY : SnapshotCodec.decode(Files.readAllBytes(snapshot))
             };
-            listener.changed(ClusterDelta.RELOAD, image[0]);
-            forEach(group, entry -> {
+            listener.onMetadataChanged(ClusterDelta.RELOAD, image[0]);
+            forEach(groupDirectory, entry -> {
                 byte[] commands = entry.getStateMachineLogEntry().getLogData().toByteArray();
-                if (entry.getIndex() > covered && commands.length > 0) {
-                    for (CommandCodec.Proposal each : CommandCodec.ungroup(commands)) {
+                if (entry.getIndex() > snapshotIndex && commands.length > 0) {
+                    for (CommandCodec.Proposal proposal : CommandCodec.ungroup(commands)) {
                         long index = Math.max(entry.getIndex(), image[0].index() + 1);
-                        ClusterImage.Applied applied = image[0].apply(index, each.op(), each.command());
+                        ClusterImage.Applied applied = image[0].apply(index, proposal.proposalId(), proposal.command());
                         image[0] = applied.image();
-                        listener.changed(applied.delta(), image[0]);
+                        listener.onMetadataChanged(applied.delta(), image[0]);
                     }
                 }
             });
             return image[0];
         } catch (CodecException e) {
-            FormatVersionCheck.refuseIfUnknown(group, e);
-            throw new IOException("the metadata in " + group + " is corrupt: " + e.getMessage(), e);
+            FormatVersionCheck.throwIfUnknownFormat(groupDirectory, e);
+            throw new IOException("the metadata in " + groupDirectory + " is corrupt: " + e.getMessage(), e);
         }
     }
 
     /** Visits the entries, oldest first. @throws IOException names the file that is damaged */
-    static void forEach(Path group, Consumer<LogEntryProto> visitor) throws IOException {
-        List<LogSegmentPath> segments = list(group.resolve("current")).stream()
+    static void forEach(Path groupDirectory, Consumer<LogEntryProto> visitor) throws IOException {
+        List<LogSegmentPath> segments = list(groupDirectory.resolve("current")).stream()
                 .map(LogSegmentPath::matchLogSegment)
                 .filter(Objects::nonNull)
                 .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
@@ -80,7 +80,7 @@ final class StoredLog {
             LogSegment.readSegmentFile(
                     segment.getPath().toFile(),
                     segment.getStartEnd(),
-                    SizeInBytes.valueOf(RaftTuning.COMMAND_BYTES_MAX),
+                    SizeInBytes.valueOf(RaftTuning.MAX_COMMAND_BYTES),
                     CorruptionPolicy.EXCEPTION,
                     null,
                     visitor);
@@ -90,8 +90,8 @@ final class StoredLog {
     }
 
     /** Visits the bytes of each entry that has commands. */
-    static void forEachWithCommands(Path group, Consumer<byte[]> visitor) throws IOException {
-        forEach(group, entry -> {
+    static void forEachWithCommands(Path groupDirectory, Consumer<byte[]> visitor) throws IOException {
+        forEach(groupDirectory, entry -> {
             byte[] commands = entry.getStateMachineLogEntry().getLogData().toByteArray();
             if (commands.length > 0) {
                 visitor.accept(commands);
@@ -100,9 +100,9 @@ final class StoredLog {
     }
 
     /** The oldest snapshot that is kept, or the empty image. */
-    static ClusterImage oldest(Path group) throws IOException {
-        Optional<Path> file = list(group.resolve("sm")).stream()
-                .filter(each -> index(each) >= 0)
+    static ClusterImage readOldestImage(Path groupDirectory) throws IOException {
+        Optional<Path> file = list(groupDirectory.resolve("sm")).stream()
+                .filter(path -> index(path) >= 0)
                 .min(Comparator.comparingLong(StoredLog::index));
         try {
             return file.isEmpty() ? ClusterImage.EMPTY : SnapshotCodec.decode(Files.readAllBytes(file.get()));
@@ -112,31 +112,31 @@ final class StoredLog {
     }
 
     /** The newest snapshot, or null. */
-    static @Nullable Path snapshot(Path group) throws IOException {
-        return list(group.resolve("sm")).stream()
-                .filter(each -> index(each) >= 0)
+    static @Nullable Path latestSnapshot(Path groupDirectory) throws IOException {
+        return list(groupDirectory.resolve("sm")).stream()
+                .filter(path -> index(path) >= 0)
                 .max(Comparator.comparingLong(StoredLog::index))
                 .orElse(null);
     }
 
     /** The file in which Ratis keeps the voters that it has applied. */
-    static Path configuration(Path group) {
-        return group.resolve("current").resolve("raft-meta.conf");
+    static Path configurationFile(Path groupDirectory) {
+        return groupDirectory.resolve("current").resolve("raft-meta.conf");
     }
 
-    static List<Path> list(Path folder) throws IOException {
-        if (!FileTree.isFolder(folder)) {
+    static List<Path> list(Path directory) throws IOException {
+        if (!FileTree.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.sorted().toList();
         }
     }
 
     /** The log index of a snapshot; -1 for any other file. */
     private static long index(Path file) {
-        Matcher name = SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(
+        Matcher matcher = SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(
                 file.getFileName().toString());
-        return name.matches() ? Long.parseLong(name.group(2)) : -1;
+        return matcher.matches() ? Long.parseLong(matcher.group(2)) : -1;
     }
 }

@@ -23,8 +23,8 @@ public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queu
         Map<Long, QueueDefinition> queues = new HashMap<>();
         image.placements()
                 .values()
-                .forEach(each -> queues.computeIfAbsent(
-                        each.incarnation(), any -> image.definitions().queue(each.queue())));
+                .forEach(placement -> queues.computeIfAbsent(
+                        placement.incarnation(), key -> image.definitions().queue(placement.queue())));
         return new StoredMetadata(image, queues);
     }
 
@@ -32,15 +32,15 @@ public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queu
     public static StoredMetadata read(MetadataSettings settings) {
         Map<Long, QueueDefinition> queues = new HashMap<>();
         try {
-            ClusterImage last = StoredLog.replay(settings.log(), (delta, image) -> {
+            ClusterImage lastImage = StoredLog.replay(settings.logDirectory(), (delta, image) -> {
                 if (delta.isReload()) {
                     queues.putAll(of(image).queues);
                 }
                 delta.placements()
-                        .forEach(each -> queues.computeIfAbsent(
-                                each.incarnation(), any -> image.definitions().queue(each.queue())));
+                        .forEach(change -> queues.computeIfAbsent(
+                                change.incarnation(), key -> image.definitions().queue(change.queue())));
             });
-            return new StoredMetadata(last, queues);
+            return new StoredMetadata(lastImage, queues);
         } catch (IOException e) {
             LOG.warn("cannot read the queue names from the metadata in this data directory: {}", e.getMessage());
             return NONE;
@@ -48,14 +48,14 @@ public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queu
     }
 
     /** As {@link #read}, with the queues of an earlier snapshot: a node that has left its cluster has deleted its own. */
-    public static StoredMetadata readWithEarlier(MetadataSettings settings) throws IOException {
-        return read(settings).plus(of(StoredLog.oldest(settings.log())));
+    public static StoredMetadata readIncludingDeleted(MetadataSettings settings) throws IOException {
+        return read(settings).plus(of(StoredLog.readOldestImage(settings.logDirectory())));
     }
 
     /** With the queues that only the other one knows. */
     public StoredMetadata plus(StoredMetadata other) {
-        Map<Long, QueueDefinition> all = new HashMap<>(other.queues);
-        all.putAll(queues);
-        return new StoredMetadata(image, all);
+        Map<Long, QueueDefinition> merged = new HashMap<>(other.queues);
+        merged.putAll(queues);
+        return new StoredMetadata(image, merged);
     }
 }

@@ -43,24 +43,24 @@ final class TermCheck {
     /**
      * Completes when a majority has reported a term no higher than {@code term}, and fails when that has become impossible.
      *
-     * @param implied the nodes that the read itself involves, and that are therefore not asked
+     * @param participants the nodes that the read itself involves, and that are therefore not asked
      */
     CompletableFuture<@Nullable Void> verify(
-            long term, Collection<RaftPeerId> voters, Collection<RaftPeerId> implied, long now) {
+            long term, Collection<RaftPeerId> voters, Collection<RaftPeerId> participants, long now) {
         peers.keySet().retainAll(voters);
         List<RaftPeerId> others =
-                voters.stream().filter(each -> !implied.contains(each)).toList();
-        AtomicInteger needed = new AtomicInteger(Majority.of(voters.size()) - (voters.size() - others.size()));
+                voters.stream().filter(each -> !participants.contains(each)).toList();
+        AtomicInteger remaining = new AtomicInteger(Majority.of(voters.size()) - (voters.size() - others.size()));
         CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
-        if (needed.get() <= 0) {
+        if (remaining.get() <= 0) {
             result.complete(null);
             return result;
         }
         CompletableFuture.allOf(others.stream()
                         .map(id -> peers.computeIfAbsent(id, Peer::new)
-                                .confirms(term, result, now)
+                                .confirmTerm(term, result, now)
                                 .thenAccept(isConfirmed -> {
-                                    if (isConfirmed && needed.decrementAndGet() == 0) {
+                                    if (isConfirmed && remaining.decrementAndGet() == 0) {
                                         result.complete(null);
                                     }
                                 }))
@@ -71,7 +71,7 @@ final class TermCheck {
 
     private final class Peer {
         private final RaftPeerId id;
-        private CompletableFuture<Boolean> last = CompletableFuture.completedFuture(false);
+        private CompletableFuture<Boolean> lastRequest = CompletableFuture.completedFuture(false);
         private volatile @Nullable Long backoffUntil;
 
         Peer(RaftPeerId id) {
@@ -79,23 +79,23 @@ final class TermCheck {
         }
 
         /** Sends a new request after the previous one has ended, unless the check is decided by then. Never fails. */
-        CompletableFuture<Boolean> confirms(long term, CompletableFuture<?> check, long now) {
-            last = last.thenCompose(previous -> {
-                Long until = backoffUntil;
-                if (check.isDone() || (until != null && until - now > 0)) {
+        CompletableFuture<Boolean> confirmTerm(long term, CompletableFuture<?> check, long now) {
+            lastRequest = lastRequest.thenCompose(previous -> {
+                Long deadline = backoffUntil;
+                if (check.isDone() || (deadline != null && deadline - now > 0)) {
                     return CompletableFuture.completedFuture(false);
                 }
                 return termRequest.apply(id).handle((reply, failure) -> {
                     backoffUntil = failure == null ? null : now + BACKOFF_NANOS;
-                    return failure == null && reply.isSuccess() && isAtMost(reply.getMessage(), term);
+                    return failure == null && reply.isSuccess() && isTermAtMost(reply.getMessage(), term);
                 });
             });
-            return last;
+            return lastRequest;
         }
     }
 
     /** Releases before 1.2.0 respond without their term, which proves only that they are reachable. */
-    private static boolean isAtMost(@Nullable Message response, long term) {
+    private static boolean isTermAtMost(@Nullable Message response, long term) {
         return response == null
                 || response.getContent().isEmpty()
                 || response.getContent().asReadOnlyByteBuffer().getLong() <= term;

@@ -31,44 +31,48 @@ public final class V1MetadataConverter {
     private V1MetadataConverter() {}
 
     /** Whether a metadata folder has format 1. It changes nothing. */
-    public static boolean isIn(Path folder) throws IOException {
-        for (Path group : MetadataDirectory.groups(folder)) {
-            if (isFormatOne(group)) {
+    public static boolean containsV1Metadata(Path directory) throws IOException {
+        for (Path groupDirectory : MetadataDirectory.listGroups(directory)) {
+            if (isV1Group(groupDirectory)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isFormatOne(Path group) throws IOException {
-        Path snapshot = StoredLog.snapshot(group);
+    private static boolean isV1Group(Path groupDirectory) throws IOException {
+        Path snapshot = StoredLog.latestSnapshot(groupDirectory);
         if (snapshot != null) {
-            return SnapshotCodec.isFormatOne(Files.readAllBytes(snapshot));
+            return SnapshotCodec.isV1(Files.readAllBytes(snapshot));
         }
         // Entries have the same version in both formats. But since format 2 a node proposes PutAddress before it is up.
         List<ClusterCommand> commands = new ArrayList<>();
         try {
             StoredLog.forEachWithCommands(
-                    group,
-                    each -> commands.add(CommandCodec.decodeFormatOne(each).command()));
+                    groupDirectory,
+                    each -> commands.add(CommandCodec.decodeV1(each).command()));
         } catch (IOException | CodecException e) {
             return false;
         }
         return commands.stream()
-                .anyMatch(each -> each instanceof ClusterCommand.Form || each instanceof ClusterCommand.NodeUp);
+                .anyMatch(
+                        command -> command instanceof ClusterCommand.Form || command instanceof ClusterCommand.NodeUp);
     }
 
     /** Puts the Raft group back that release 0.3.0 has set aside because it took format 1 for damage. */
-    public static void takeBack(MetadataSettings settings) throws IOException {
-        Path folder = settings.folder();
-        if (MetadataDirectory.hasLog(folder)) {
+    public static void restoreSetAsideGroup(MetadataSettings settings) throws IOException {
+        Path directory = settings.folder();
+        if (MetadataDirectory.hasLog(directory)) {
             return;
         }
-        for (Path each : MetadataDirectory.groups(folder.resolve("..").normalize())) {
-            if (each.getFileName().toString().startsWith("metadata-damaged-") && isFormatOne(each)) {
-                settings.files().note(MemberState.JoinState.NONE);
-                Files.move(each, settings.group(settings.state().generation()), StandardCopyOption.ATOMIC_MOVE);
-                AtomicFile.fsyncFolder(folder);
+        for (Path path : MetadataDirectory.listGroups(directory.resolve("..").normalize())) {
+            if (path.getFileName().toString().startsWith("metadata-damaged-") && isV1Group(path)) {
+                settings.files().writeEntry(MemberState.JoinState.NONE);
+                Files.move(
+                        path,
+                        settings.groupDirectory(settings.readState().generation()),
+                        StandardCopyOption.ATOMIC_MOVE);
+                AtomicFile.fsyncDirectory(directory);
                 return;
             }
         }
@@ -81,47 +85,47 @@ public final class V1MetadataConverter {
      * @throws IOException also when the files are damaged, or belong to another secret
      */
     public static ClusterImage convert(MetadataSettings from, MetadataSettings to) throws IOException {
-        MetadataDirectory.refuseForeign(from);
-        MemberState state = from.state();
-        Path source = from.group(state.logGeneration());
-        Path target = to.group(state.logGeneration());
+        MetadataDirectory.rejectForeignLog(from);
+        MemberState state = from.readState();
+        Path source = from.groupDirectory(state.logGeneration());
+        Path target = to.groupDirectory(state.logGeneration());
         try {
             convertGroup(source, target);
         } catch (CodecException e) {
-            FormatVersionCheck.refuseIfUnknown(source, e);
-            throw damaged(from.folder(), e);
+            FormatVersionCheck.throwIfUnknownFormat(source, e);
+            throw corruptionError(from.folder(), e);
         }
-        to.files().note(state.entry());
+        to.files().writeEntry(state.joinState());
         if (state.generation() > 0) {
-            to.files().adopt(state.generation());
+            to.files().adoptGeneration(state.generation());
         }
-        AtomicFile.fsyncFolder(target);
-        AtomicFile.fsyncFolder(to.folder());
-        return StoredLog.image(target);
+        AtomicFile.fsyncDirectory(target);
+        AtomicFile.fsyncDirectory(to.folder());
+        return StoredLog.readImage(target);
     }
 
-    private static IOException damaged(Path folder, CodecException fault) {
-        return new IOException(folder + " is corrupt (" + fault.getMessage()
+    private static IOException corruptionError(Path directory, CodecException cause) {
+        return new IOException(directory + " is corrupt (" + cause.getMessage()
                 + "). Restore it from a backup. Or, if a majority of the cluster runs without this node, move"
                 + " that directory away: the node then fetches the metadata from the others");
     }
 
     private static void convertGroup(Path source, Path target) throws IOException {
-        Path current = Files.createDirectories(target.resolve("current"));
-        for (Path each : FileTree.list(source.resolve("current"))) {
-            LogSegmentPath segment = LogSegmentPath.matchLogSegment(each);
+        Path currentDirectory = Files.createDirectories(target.resolve("current"));
+        for (Path path : FileTree.list(source.resolve("current"))) {
+            LogSegmentPath segment = LogSegmentPath.matchLogSegment(path);
             if (segment != null) {
-                convertSegment(segment, current.resolve(each.getFileName()));
-            } else if (!FileTree.isFolder(each)) {
-                new AtomicFile(current.resolve(each.getFileName())).write(Files.readAllBytes(each));
+                convertSegment(segment, currentDirectory.resolve(path.getFileName()));
+            } else if (!FileTree.isDirectory(path)) {
+                new AtomicFile(currentDirectory.resolve(path.getFileName())).write(Files.readAllBytes(path));
             }
         }
-        AtomicFile.fsyncFolder(current);
-        Path snapshots = Files.createDirectory(target.resolve("sm"));
-        Path snapshot = StoredLog.snapshot(source);
+        AtomicFile.fsyncDirectory(currentDirectory);
+        Path snapshotDirectory = Files.createDirectory(target.resolve("sm"));
+        Path snapshot = StoredLog.latestSnapshot(source);
         if (snapshot != null) {
-            byte[] converted = SnapshotCodec.encode(SnapshotCodec.decodeFormatOne(Files.readAllBytes(snapshot)));
-            new AtomicFile(snapshots.resolve(snapshot.getFileName())).write(converted);
+            byte[] converted = SnapshotCodec.encode(SnapshotCodec.decodeV1(Files.readAllBytes(snapshot)));
+            new AtomicFile(snapshotDirectory.resolve(snapshot.getFileName())).write(converted);
         }
     }
 
@@ -132,26 +136,27 @@ public final class V1MetadataConverter {
         } catch (IOException e) {
             throw new CodecException(String.valueOf(e.getMessage()), e);
         }
-        ByteBuffer buffer = ByteBuffer.allocate(2 * RaftTuning.COMMAND_BYTES_MAX);
+        ByteBuffer buffer = ByteBuffer.allocate(2 * RaftTuning.MAX_COMMAND_BYTES);
         try (var out =
                 new SegmentedRaftLogOutputStream(target.toFile(), false, Long.MAX_VALUE, PREALLOCATED_BYTES, buffer)) {
             for (LogEntryProto each : entries) {
-                out.write(converted(each));
+                out.write(convertEntry(each));
             }
             out.flush();
         }
     }
 
-    private static LogEntryProto converted(LogEntryProto entry) {
+    private static LogEntryProto convertEntry(LogEntryProto entry) {
         ByteString data = entry.getStateMachineLogEntry().getLogData();
         if (data.isEmpty()) {
             return entry;
         }
-        Proposal old = CommandCodec.decodeFormatOne(data.toByteArray());
-        byte[] marked = CommandCodec.encode(new Proposal(old.op(), new ClusterCommand.OfFormatOne(old.command())));
+        Proposal original = CommandCodec.decodeV1(data.toByteArray());
+        byte[] wrapped = CommandCodec.encode(
+                new Proposal(original.proposalId(), new ClusterCommand.OfFormatOne(original.command())));
         return entry.toBuilder()
                 .setStateMachineLogEntry(
-                        entry.getStateMachineLogEntry().toBuilder().setLogData(ByteString.copyFrom(marked)))
+                        entry.getStateMachineLogEntry().toBuilder().setLogData(ByteString.copyFrom(wrapped)))
                 .build();
     }
 }

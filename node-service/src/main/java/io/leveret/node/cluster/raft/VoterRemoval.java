@@ -19,35 +19,35 @@ import org.jspecify.annotations.Nullable;
  * {@link #step}.
  */
 public final class VoterRemoval {
-    private static final long ATTEMPT_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final long RETRY_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** Ratis closes the group of a removed voter first, and says why afterwards. */
-    static final long REASON_NANOS = Duration.ofSeconds(2).toNanos();
+    static final long REMOVAL_NOTICE_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** In election time-outs. A voter that the metadata does not name may be just about to enter itself there. */
-    private static final int UNRECORDED_SILENCE = 5;
+    private static final int UNREGISTERED_GRACE_TIMEOUTS = 5;
 
-    static final String FORGOTTEN =
+    static final String REMOVED_MESSAGE =
             "the cluster has forgotten this node. It keeps its data: start it again, and use join_cluster or reset, which set its messages aside";
 
-    private record Waiter(NodeName node, CompletableFuture<@Nullable Void> answer) {}
+    private record Waiter(NodeName node, CompletableFuture<@Nullable Void> future) {}
 
-    private final Queue<Waiter> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
     private final MetadataSettings settings;
-    private final FaultHandler faults;
-    private final Queue<NodeName> forgotten = new ConcurrentLinkedQueue<>();
-    private final CompletableFuture<@Nullable Void> removed = new CompletableFuture<>();
-    private volatile boolean isExpected;
+    private final FaultHandler faultHandler;
+    private final Queue<NodeName> removedNodes = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<@Nullable Void> selfRemoved = new CompletableFuture<>();
+    private volatile boolean isRemovalExpected;
     private volatile boolean isResigning;
     private volatile boolean isExcluded;
-    private @Nullable Long endedAt;
-    private CompletableFuture<Boolean> strikingOut = CompletableFuture.completedFuture(true);
+    private @Nullable Long raftStoppedAt;
+    private CompletableFuture<Boolean> pendingRemoval = CompletableFuture.completedFuture(true);
     private long nextAttempt;
-    private int inquiries;
+    private int checkCount;
 
-    VoterRemoval(MetadataSettings settings, FaultHandler faults, long now) {
+    VoterRemoval(MetadataSettings settings, FaultHandler faultHandler, long now) {
         this.settings = settings;
-        this.faults = faults;
+        this.faultHandler = faultHandler;
         this.nextAttempt = now;
     }
 
@@ -56,111 +56,112 @@ public final class VoterRemoval {
      *
      * @return completes when this node is no voter, whoever has removed it; fails if a forced start has left it behind
      */
-    public CompletionStage<@Nullable Void> expect() {
-        isExpected = true;
-        return removed;
+    public CompletionStage<@Nullable Void> expectRemoval() {
+        isRemovalExpected = true;
+        return selfRemoved;
     }
 
-    /** Begins to remove this node from the voters. After {@link #expect}. */
+    /** Begins to remove this node from the voters. After {@link #expectRemoval}. */
     public void resign() {
         isResigning = true;
     }
 
     /** All nodes note this, so a change of the Raft leader does no harm. Without the note, the removal takes longer. */
-    void forgotten(NodeName node) {
-        forgotten.add(node);
+    void onNodeRemoved(NodeName node) {
+        removedNodes.add(node);
     }
 
     /** The running process of this node is no member any more. It still needs its vote if it is leaving. */
-    void forgottenItself() {
-        if (!isExpected) {
-            excluded(FORGOTTEN);
+    void onSelfRemoved() {
+        if (!isRemovalExpected) {
+            onExcluded(REMOVED_MESSAGE);
         }
     }
 
-    /** See {@code MetadataStore.voteEnded}. */
-    CompletionStage<?> voteEnded(NodeName node) {
+    /** See {@code MetadataStore.whenVoterRemoved}. */
+    CompletionStage<?> whenVoterRemoved(NodeName node) {
         Waiter waiter = new Waiter(node, new CompletableFuture<>());
-        waiting.add(waiter);
-        return waiter.answer();
+        waiters.add(waiter);
+        return waiter.future();
     }
 
     /** Raft has stopped on this node. A node that leaves expects that. On each step of the worker of the store. */
-    void raftEnded(long now) {
-        if (endedAt == null) {
-            endedAt = now;
+    void onRaftStopped(long now) {
+        if (raftStoppedAt == null) {
+            raftStoppedAt = now;
         }
-        if (!isExpected && !isExcluded && now - endedAt >= REASON_NANOS) {
-            faults.fatal(
+        if (!isRemovalExpected && !isExcluded && now - raftStoppedAt >= REMOVAL_NOTICE_TIMEOUT_NANOS) {
+            faultHandler.onFatalError(
                     "Raft has stopped after the error above, so this node gets no metadata updates. Restart the node",
                     new IllegalStateException("Ratis has closed the metadata group"));
         }
     }
 
     /** The cluster goes on without this node. It must not continue with old metadata. */
-    void excluded(String why) {
+    void onExcluded(String reason) {
         isExcluded = true;
-        if (isExpected) {
-            removed.complete(null);
+        if (isRemovalExpected) {
+            selfRemoved.complete(null);
         } else {
-            faults.fatal(why, new IllegalStateException("this node is not a member of the Raft group"));
+            faultHandler.onFatalError(reason, new IllegalStateException("this node is not a member of the Raft group"));
         }
     }
 
     /** On the worker of the store. May take some seconds. */
     void step(LocalRaftServer raft, GroupFormation formation, ClusterImage image, boolean hasMajority, long now) {
-        if (removed.isDone()) {
+        if (selfRemoved.isDone()) {
             return;
         }
         if (isResigning) {
             raft.stepDown(now);
             if (formation.resign()) {
-                removed.complete(null);
+                selfRemoved.complete(null);
             }
             return;
         }
-        Predicate<NodeName> isSettled = each -> image.isMember(each)
-                || raft.members().stream()
-                        .noneMatch(voter -> voter.getId().toString().equals(each.value()));
-        forgotten.removeIf(isSettled);
-        waiting.removeIf(each -> isSettled.test(each.node()) && each.answer().complete(null));
+        Predicate<NodeName> isResolved = node -> image.isMember(node)
+                || raft.currentVoters().stream()
+                        .noneMatch(voter -> voter.getId().toString().equals(node.value()));
+        removedNodes.removeIf(isResolved);
+        waiters.removeIf(
+                waiter -> isResolved.test(waiter.node()) && waiter.future().complete(null));
         if (now - nextAttempt < 0) {
             return;
         }
         // A node that still serves must not wait here for calls to nodes that it cannot reach: it would pause too late.
-        if (raft.leader() == null && (isExpected || !hasMajority)) {
-            nextAttempt = now + ATTEMPT_NANOS;
-            inquire(formation);
-        } else if (raft.isReadyLeader() && strikingOut.isDone()) {
-            strikeOutOne(raft, image, now);
+        if (raft.leader() == null && (isRemovalExpected || !hasMajority)) {
+            nextAttempt = now + RETRY_INTERVAL_NANOS;
+            diagnoseMissingLeader(formation);
+        } else if (raft.isReadyLeader() && pendingRemoval.isDone()) {
+            removeSurplusVoter(raft, image, now);
         }
     }
 
     /** Asks the other nodes why there is no leader. One question at a time, because each may take seconds. */
-    private void inquire(GroupFormation formation) {
-        if (inquiries++ % 2 == 1) {
-            if (formation.askLeader()) {
-                excluded(FORGOTTEN);
+    private void diagnoseMissingLeader(GroupFormation formation) {
+        if (checkCount++ % 2 == 1) {
+            if (formation.checkRemovedByLeader()) {
+                onExcluded(REMOVED_MESSAGE);
             }
-        } else if (isExpected && formation.isLeftBehind()) {
-            removed.completeExceptionally(
+        } else if (isRemovalExpected && formation.isLeftBehind()) {
+            selfRemoved.completeExceptionally(
                     new IllegalStateException("another node went on without this one after force_boot."
                             + " Start this node, so that its messages are merged"));
         }
     }
 
     /** A forgotten node that answers is leaving by itself, or has joined again and will soon say that it is up. */
-    private void strikeOutOne(LocalRaftServer raft, ClusterImage image, long now) {
-        for (RaftPeer each : raft.members()) {
+    private void removeSurplusVoter(LocalRaftServer raft, ClusterImage image, long now) {
+        for (RaftPeer each : raft.currentVoters()) {
             RaftPeerId voter = each.getId();
             NodeName node = new NodeName(voter.toString());
-            boolean isNoted = forgotten.contains(node);
+            boolean wasRemoved = removedNodes.contains(node);
             // A new cluster records the addresses of all its founders at once.
-            boolean isSurplus = isNoted || !(image.addresses().isEmpty() || image.isMember(node));
-            Duration silence = settings.electionMax().multipliedBy(isNoted ? 1 : UNRECORDED_SILENCE);
-            if (isSurplus && !voter.equals(raft.self()) && !raft.isAnsweredBy(voter, silence)) {
-                nextAttempt = now + ATTEMPT_NANOS;
-                strikingOut = raft.strikeOut(voter);
+            boolean isSurplus = wasRemoved || !(image.addresses().isEmpty() || image.isMember(node));
+            Duration timeout = settings.maxElectionTimeout().multipliedBy(wasRemoved ? 1 : UNREGISTERED_GRACE_TIMEOUTS);
+            if (isSurplus && !voter.equals(raft.self()) && !raft.hasRecentResponseFrom(voter, timeout)) {
+                nextAttempt = now + RETRY_INTERVAL_NANOS;
+                pendingRemoval = raft.removeVoter(voter);
                 return;
             }
         }

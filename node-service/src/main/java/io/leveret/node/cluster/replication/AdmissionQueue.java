@@ -33,7 +33,7 @@ final class AdmissionQueue {
         final AdmissionScheduler.Window window;
         final InFlightBatches inFlight = new InFlightBatches();
 
-        /** The last result of {@link AdmissionScheduler#storedWhileContended}, and since when it is the same. */
+        /** The last result of {@link AdmissionScheduler#storedBytesIfContended}, and since when it is the same. */
         long storedBytes = -1;
 
         long storedAtNanos;
@@ -48,7 +48,7 @@ final class AdmissionQueue {
     private final LeaderCore core;
     private final AdmissionScheduler scheduler;
     private final Consumer<OriginMessage.ToLeader> leader;
-    private final BooleanSupplier throttle;
+    private final BooleanSupplier isThrottled;
 
     /** Messages of origins, and tasks that must follow them. */
     private final ArrayDeque<Object> waiting = new ArrayDeque<>(0);
@@ -66,24 +66,24 @@ final class AdmissionQueue {
     private long inFlightBytes;
 
     /** How many of the waiting entries were there at {@link #markedAtNanos} already. */
-    private int marked;
+    private int markedCount;
 
     private long markedAtNanos;
     private boolean isShedding;
 
     /**
      * @param leader takes the admitted messages
-     * @param throttle true while the queue wants no publishes; the end of a batch must follow when that changes
+     * @param isThrottled true while the queue wants no publishes; the end of a batch must follow when that changes
      */
     AdmissionQueue(
             ReplicaComponents replica,
             LeaderCore core,
             Consumer<OriginMessage.ToLeader> leader,
-            BooleanSupplier throttle) {
-        this.throttle = throttle;
+            BooleanSupplier isThrottled) {
+        this.isThrottled = isThrottled;
         this.replica = replica;
         this.core = core;
-        this.scheduler = replica.context().admission;
+        this.scheduler = replica.context().admissionScheduler;
         this.leader = leader;
         updateTargets();
     }
@@ -97,7 +97,7 @@ final class AdmissionQueue {
     }
 
     /** Runs the task after the publishes that wait now, or when the leadership ends. */
-    void afterPublishes(Runnable task) {
+    void runAfterPublishes(Runnable task) {
         if (waiting.isEmpty()) {
             task.run();
         } else {
@@ -118,7 +118,7 @@ final class AdmissionQueue {
     private boolean tryAcquire(Object entry) {
         long cost = cost(entry);
         return cost == 0
-                || (!throttle.getAsBoolean() && scheduler.tryAcquire(windows, cost, inFlightBytes + batchBytes));
+                || (!isThrottled.getAsBoolean() && scheduler.tryAcquire(windows, cost, inFlightBytes + batchBytes));
     }
 
     private void admit(Object entry) {
@@ -133,8 +133,8 @@ final class AdmissionQueue {
         }
     }
 
-    private Object remove() {
-        marked = Math.max(0, marked - 1);
+    private Object dequeue() {
+        markedCount = Math.max(0, markedCount - 1);
         return waiting.remove();
     }
 
@@ -149,18 +149,18 @@ final class AdmissionQueue {
             inFlightBytes = Math.max(inFlightBytes, target.inFlight.bytes());
         }
         while (request == null && !waiting.isEmpty() && tryAcquire(waiting.element())) {
-            replica.batchEnd().plan();
-            admit(remove());
+            replica.endOfBatchTask().schedule();
+            admit(dequeue());
         }
-        if (request == null && !waiting.isEmpty() && !throttle.getAsBoolean()) {
-            requestTurn();
+        if (request == null && !waiting.isEmpty() && !isThrottled.getAsBoolean()) {
+            requestCapacity();
         }
     }
 
     private void sealBatch() {
         if (batchBytes > 0) {
             InFlightBatches.Batch batch = new InFlightBatches.Batch(core.state().end(), batchBytes, hasPersistent);
-            targets.forEach(each -> each.inFlight.add(batch));
+            targets.forEach(target -> target.inFlight.add(batch));
             batchBytes = 0;
             hasPersistent = false;
         }
@@ -170,64 +170,64 @@ final class AdmissionQueue {
         if (target.inFlight.bytes() == 0) {
             return;
         }
-        long stored;
+        long bytesStored;
         if (target.node == core.placement().leader()) {
-            stored =
+            bytesStored =
                     target.inFlight.acknowledge(core.state().end(), core.state().durableEnd());
         } else {
             MirrorSession session = core.session(target.node);
-            stored = session == null ? 0 : target.inFlight.acknowledge(session.received(), session.durable());
+            bytesStored = session == null ? 0 : target.inFlight.acknowledge(session.received(), session.durable());
         }
-        if (stored > 0) {
-            scheduler.onStored(target.window, stored);
+        if (bytesStored > 0) {
+            scheduler.onStored(target.window, bytesStored);
         }
     }
 
     /** A queue with much in flight waits for its own replicas first, so a stuck one never heads the line. */
-    private void requestTurn() {
-        long held = inFlightBytes + batchBytes;
+    private void requestCapacity() {
+        long heldBytes = inFlightBytes + batchBytes;
         long bytes = 0;
         for (Object each : waiting) {
             long cost = cost(each);
-            if (held + bytes > 0 && held + bytes + cost > QUANTUM_BYTES) {
+            if (heldBytes + bytes > 0 && heldBytes + bytes + cost > QUANTUM_BYTES) {
                 break;
             }
             bytes += cost;
         }
         if (bytes > 0) {
             request =
-                    scheduler.submit(windows, bytes, turn -> replica.executor().execute(() -> onGranted(turn)));
+                    scheduler.submit(windows, bytes, grant -> replica.executor().execute(() -> onGranted(grant)));
         }
     }
 
-    private void onGranted(AdmissionScheduler.Request turn) {
+    private void onGranted(AdmissionScheduler.Request grant) {
         request = null;
         try {
-            long left = turn.bytes();
-            while (!waiting.isEmpty() && cost(waiting.element()) <= left) {
-                Object entry = remove();
-                left -= cost(entry);
+            long remainingBytes = grant.bytes();
+            while (!waiting.isEmpty() && cost(waiting.element()) <= remainingBytes) {
+                Object entry = dequeue();
+                remainingBytes -= cost(entry);
                 scheduler.acquire(windows, cost(entry));
                 admit(entry);
             }
-            replica.batchEnd().plan();
+            replica.endOfBatchTask().schedule();
         } finally {
-            scheduler.finish(turn);
+            scheduler.finish(grant);
         }
     }
 
     private void updateTargets() {
         List<ReplicaSet.Replica> replicas = core.placement().replicas();
-        int matched = 0;
-        boolean isSame = true;
-        for (int i = 0; i < replicas.size() && isSame; i++) {
+        int matchCount = 0;
+        boolean isUnchanged = true;
+        for (int i = 0; i < replicas.size() && isUnchanged; i++) {
             int node = replicas.get(i).node();
             if (isTarget(node)) {
-                isSame = matched < targets.size() && targets.get(matched++).node == node;
+                isUnchanged = matchCount < targets.size() && targets.get(matchCount++).node == node;
             }
         }
-        if (!isSame || matched < targets.size()) {
-            retarget(replicas.stream()
+        if (!isUnchanged || matchCount < targets.size()) {
+            replaceTargets(replicas.stream()
                     .map(ReplicaSet.Replica::node)
                     .filter(this::isTarget)
                     .toList());
@@ -238,18 +238,18 @@ final class AdmissionQueue {
         return node == core.placement().leader() ? core.state().isDurable() : core.isNeeded(node);
     }
 
-    private void retarget(List<Integer> nodes) {
+    private void replaceTargets(List<Integer> nodes) {
         cancelRequest();
-        List<Target> former = new ArrayList<>(targets);
+        List<Target> oldTargets = new ArrayList<>(targets);
         targets = nodes.stream()
-                .map(node -> former.stream()
-                        .filter(each -> each.node == node)
+                .map(node -> oldTargets.stream()
+                        .filter(target -> target.node == node)
                         .findAny()
                         .orElseGet(() -> new Target(node, scheduler.window(node))))
                 .toList();
-        windows = targets.stream().map(each -> each.window).toList();
-        former.removeAll(targets);
-        former.forEach(each -> scheduler.release(each.window, each.inFlight.bytes()));
+        windows = targets.stream().map(target -> target.window).toList();
+        oldTargets.removeAll(targets);
+        oldTargets.forEach(target -> scheduler.release(target.window, target.inFlight.bytes()));
     }
 
     private void cancelRequest() {
@@ -259,12 +259,12 @@ final class AdmissionQueue {
     }
 
     void tick(long nowNanos) {
-        targets.forEach(each -> checkProgress(each, nowNanos));
-        if (marked == 0) {
-            marked = waiting.size();
+        targets.forEach(target -> checkProgress(target, nowNanos));
+        if (markedCount == 0) {
+            markedCount = waiting.size();
             markedAtNanos = nowNanos;
         } else if (nowNanos - markedAtNanos >= replica.context().settings.publishDeadlineNanos()) {
-            shedMarked();
+            shedExpired();
         }
     }
 
@@ -273,9 +273,9 @@ final class AdmissionQueue {
      * begin its own deadline only after the previous group had left the window.
      */
     private void checkProgress(Target target, long nowNanos) {
-        long stored = request == null ? -1 : scheduler.storedWhileContended(target.window);
-        if (stored < 0 || stored != target.storedBytes) {
-            target.storedBytes = stored;
+        long bytesStored = request == null ? -1 : scheduler.storedBytesIfContended(target.window);
+        if (bytesStored < 0 || bytesStored != target.storedBytes) {
+            target.storedBytes = bytesStored;
             target.storedAtNanos = nowNanos;
         } else if (nowNanos - target.storedAtNanos >= core.mirrorDeadlineNanos()) {
             core.proposeShrink(target.node);
@@ -286,10 +286,10 @@ final class AdmissionQueue {
      * Nacks the publishes that are past their deadline. Their origins have done so already, and are sending more. A dead
      * letter has no deadline, so it keeps its place.
      */
-    private void shedMarked() {
-        while (marked > 0 && !isDeadLetter(waiting.element())) {
+    private void shedExpired() {
+        while (markedCount > 0 && !isDeadLetter(waiting.element())) {
             cancelRequest();
-            Object entry = remove();
+            Object entry = dequeue();
             if (entry instanceof OriginMessage.Publish publish) {
                 isShedding = true;
                 leader.accept(publish);
@@ -298,7 +298,7 @@ final class AdmissionQueue {
                 admit(entry);
             }
         }
-        replica.batchEnd().plan();
+        replica.endOfBatchTask().schedule();
     }
 
     private static boolean isDeadLetter(Object entry) {
@@ -314,11 +314,12 @@ final class AdmissionQueue {
     /** Ends the leadership's admission. Origins resend what waits here to the next leader. Idempotent. */
     void close() {
         sealBatch();
-        retarget(List.of());
+        replaceTargets(List.of());
         while (!waiting.isEmpty()) {
-            Object entry = remove();
+            Object entry = dequeue();
             if (entry instanceof OriginMessage.ToLeader message) {
-                replica.toOrigin(new OriginMessage.NotLeader(message.channel(), message.epoch(), message.session()));
+                replica.sendToOrigin(
+                        new OriginMessage.NotLeader(message.channel(), message.epoch(), message.session()));
             } else {
                 admit(entry);
             }

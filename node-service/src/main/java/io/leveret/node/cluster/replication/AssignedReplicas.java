@@ -32,22 +32,22 @@ final class AssignedReplicas {
     private final NodeName self;
     private final ReplicaContext context;
     private final ReplicaRegistry replicas;
-    private final EarlyHelloBuffer early;
+    private final EarlyHelloBuffer earlyHellos;
     private final List<ReplicaLoop> loops;
     private final PolicyMatcherCache policies = new PolicyMatcherCache(LOG::warn);
     /** Replicas that were read back from the journal and are not open yet, by generation. */
     private final Map<Long, ReplicaState> recovered = new HashMap<>();
 
     /** Has the policies with which the replicas are configured. */
-    private DefinitionsImage configured = DefinitionsImage.EMPTY;
+    private DefinitionsImage configuredDefinitions = DefinitionsImage.EMPTY;
 
-    private int nextLoop;
+    private int nextLoopIndex;
     /** The majority of a quorum queue depends on it. */
-    private int dataNodes;
+    private int dataNodeCount;
 
     AssignedReplicas(
-            ReplicaContext context, ReplicaRegistry replicas, EarlyHelloBuffer early, List<ReplicaLoop> loops) {
-        this.early = early;
+            ReplicaContext context, ReplicaRegistry replicas, EarlyHelloBuffer earlyHellos, List<ReplicaLoop> loops) {
+        this.earlyHellos = earlyHellos;
         this.self = context.store.localNode();
         this.context = context;
         this.replicas = replicas;
@@ -57,10 +57,10 @@ final class AssignedReplicas {
     /**
      * Opens all replicas of this node, and drops those that the metadata has removed since they were sorted out.
      *
-     * @param found by generation
+     * @param recoveredState by generation
      */
-    void open(Map<Long, ReplicaState> found, ClusterImage image) {
-        recovered.putAll(found);
+    void open(Map<Long, ReplicaState> recoveredState, ClusterImage image) {
+        recovered.putAll(recoveredState);
         reload(image);
         for (long generation : recovered.keySet()) {
             context.journal.drop(generation);
@@ -74,54 +74,59 @@ final class AssignedReplicas {
         if (delta.isReload() || delta.definitions().hasParameters()) {
             configureRoles(image);
         }
-        if (delta.isReload() || (!delta.nodes().isEmpty() && image.dataNodeCount() != dataNodes)) {
+        if (delta.isReload() || (!delta.nodes().isEmpty() && image.dataNodeCount() != dataNodeCount)) {
             reload(image);
             return;
         }
-        ReplicaSetFactory sets = new ReplicaSetFactory(image);
+        ReplicaSetFactory replicaSetFactory = new ReplicaSetFactory(image);
         if (!delta.nodes().isEmpty()) {
-            context.numbers(NodeNumbers.of(image));
+            context.setNodeNumbers(NodeNumbers.of(image));
             // Every leader needs the boots of all nodes: what a former boot published is never sent again.
-            placeAll(sets, image);
+            applyAllPlacements(replicaSetFactory, image);
         } else {
             for (ClusterDelta.PlacementChange change : delta.placements()) {
-                place(change.incarnation(), change.after(), sets, image);
+                applyPlacement(change.incarnation(), change.after(), replicaSetFactory, image);
             }
         }
         for (VhostName vhost : delta.definitions().policies()) {
-            PolicyMatcher.queuesAffected(configured, image.definitions(), vhost)
+            PolicyMatcher.affectedQueues(configuredDefinitions, image.definitions(), vhost)
                     .forEach(queue -> configure(queue.name(), image));
         }
-        configured = image.definitions();
+        configuredDefinitions = image.definitions();
     }
 
     private void configureRoles(ClusterImage image) {
         for (VhostName vhost : image.definitions().internal().replications().keySet()) {
-            if (configured.role(vhost) != image.definitions().role(vhost)) {
-                image.placements(vhost).forEach(each -> configure(each.queue(), image));
+            if (configuredDefinitions.role(vhost) != image.definitions().role(vhost)) {
+                image.placements(vhost).forEach(placement -> configure(placement.queue(), image));
             }
         }
     }
 
     private void reload(ClusterImage image) {
-        dataNodes = image.dataNodeCount();
-        context.numbers(NodeNumbers.of(image));
-        placeAll(new ReplicaSetFactory(image), image);
-        replicas.all().forEach(each -> configure(each.name(), image));
-        configured = image.definitions();
+        dataNodeCount = image.dataNodeCount();
+        context.setNodeNumbers(NodeNumbers.of(image));
+        applyAllPlacements(new ReplicaSetFactory(image), image);
+        replicas.all().forEach(replica -> configure(replica.name(), image));
+        configuredDefinitions = image.definitions();
     }
 
-    private void placeAll(ReplicaSetFactory sets, ClusterImage image) {
-        for (LocalReplica each : replicas.all()) {
-            if (image.placement(each.incarnation()) == null) {
-                close(each, true);
+    private void applyAllPlacements(ReplicaSetFactory replicaSetFactory, ClusterImage image) {
+        for (LocalReplica replica : replicas.all()) {
+            if (image.placement(replica.incarnation()) == null) {
+                close(replica, true);
             }
         }
-        image.placements().values().forEach(each -> place(each.incarnation(), each, sets, image));
+        image.placements()
+                .values()
+                .forEach(placement -> applyPlacement(placement.incarnation(), placement, replicaSetFactory, image));
     }
 
-    private void place(
-            long incarnation, @Nullable QueuePlacement placement, ReplicaSetFactory sets, ClusterImage image) {
+    private void applyPlacement(
+            long incarnation,
+            @Nullable QueuePlacement placement,
+            ReplicaSetFactory replicaSetFactory,
+            ClusterImage image) {
         Replica assigned = placement == null ? null : placement.replica(self);
         LocalReplica replica = replicas.find(incarnation);
         if (replica != null && (assigned == null || replica.generation() != assigned.generation())) {
@@ -131,11 +136,11 @@ final class AssignedReplicas {
         if (placement == null || assigned == null) {
             return;
         }
-        LocalReplica placed = replica == null ? open(placement, assigned, image) : replica;
-        ReplicaSet set = sets.of(placement);
-        placed.executor().execute(() -> placed.placement(set));
+        LocalReplica localReplica = replica == null ? open(placement, assigned, image) : replica;
+        ReplicaSet replicaSet = replicaSetFactory.create(placement);
+        localReplica.executor().execute(() -> localReplica.updatePlacement(replicaSet));
         if (replica == null) {
-            placed.executor().execute(() -> early.passTo(placed));
+            localReplica.executor().execute(() -> earlyHellos.deliverTo(localReplica));
         }
     }
 
@@ -150,18 +155,18 @@ final class AssignedReplicas {
             throw new IllegalStateException("queue " + placement.queue() + " is placed and not defined");
         }
         long incarnation = placement.incarnation();
-        ReplicaState found = recovered.remove(assigned.generation());
+        ReplicaState recoveredState = recovered.remove(assigned.generation());
         LocalReplica replica = new LocalReplica(
                 new LocalReplica.InitialState(
                         placement.queue(),
                         incarnation,
                         assigned.generation(),
                         definition.isAutoDelete(),
-                        found == null ? new ReplicaState(definition.isDurable()) : found,
-                        found != null,
+                        recoveredState == null ? new ReplicaState(definition.isDurable()) : recoveredState,
+                        recoveredState != null,
                         policy(definition, image)),
                 context,
-                loops.get(nextLoop++ % loops.size()));
+                loops.get(nextLoopIndex++ % loops.size()));
         replicas.add(replica);
         return replica;
     }
@@ -178,7 +183,7 @@ final class AssignedReplicas {
 
     private QueuePolicy policy(QueueDefinition definition, ClusterImage image) {
         return QueuePolicy.of(
-                        definition, policies.forQueue(image.definitions(), definition), context.settings, dataNodes)
-                .in(image.definitions().role(definition.name().vhost()));
+                        definition, policies.forQueue(image.definitions(), definition), context.settings, dataNodeCount)
+                .withRole(image.definitions().role(definition.name().vhost()));
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AutoDelete {
     /** The next link between two living nodes is made much faster, unless the machine is very busy. */
-    static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final long RECONNECT_GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The leadership. Called on the queue's executor. */
     interface Host {
@@ -36,14 +36,14 @@ final class AutoDelete {
     private boolean seesAllConsumers;
 
     /** Whether the queue had consumers, here or in the other cluster of a pair, that may return. */
-    private boolean isAwaiting;
+    private boolean isAwaitingConsumers;
 
-    private boolean isDeciding;
+    private boolean isDecisionPending;
     /** Whether the last consumer has left by itself, and only a silent node has postponed the deletion. */
-    private boolean isOverdue;
+    private boolean isDeletionOverdue;
 
     /** Identifies the query whose result counts. */
-    private long query;
+    private long currentQueryId;
 
     private @Nullable Cancellable timer;
 
@@ -62,37 +62,37 @@ final class AutoDelete {
     }
 
     /** @param isLost the consumer's link has ended; if its node lives, it soon returns over the next one */
-    void lastConsumerLeft(boolean isLost) {
+    void onLastConsumerLeft(boolean isLost) {
         cancel();
-        isAwaiting = true;
+        isAwaitingConsumers = true;
         if (mode != QueueMode.SERVING) {
             return;
         }
         if (isLost) {
-            await(RETURN_NANOS);
+            scheduleCheck(RECONNECT_GRACE_NANOS);
         } else if (seesAllConsumers) {
-            isAwaiting = false;
+            isAwaitingConsumers = false;
             host.delete(false);
         } else {
-            isDeciding = true;
-            deleteUnlessConsumed();
+            isDecisionPending = true;
+            deleteIfUnused();
         }
     }
 
     /** The role of the vhost may have changed. */
-    void configure(QueueMode next) {
-        if (next != mode) {
-            mode = next;
+    void configure(QueueMode newMode) {
+        if (newMode != mode) {
+            mode = newMode;
             cancel();
-            if (isAwaiting && mode == QueueMode.SERVING) {
-                await(graceNanos);
+            if (isAwaitingConsumers && mode == QueueMode.SERVING) {
+                scheduleCheck(graceNanos);
             }
         }
     }
 
     /** Whether the last consumer has just left, and the other nodes are being asked. A declaration must await the outcome. */
-    boolean isDeciding() {
-        return isDeciding;
+    boolean isDecisionPending() {
+        return isDecisionPending;
     }
 
     /**
@@ -100,59 +100,59 @@ final class AutoDelete {
      * it has had a consumer.
      */
     void onDeclared() {
-        if (isOverdue) {
+        if (isDeletionOverdue) {
             cancel();
-            isAwaiting = false;
+            isAwaitingConsumers = false;
         }
     }
 
     /** Whether the queue has consumers, or waits for their return. */
-    boolean isConsumed() {
-        return isAwaiting || host.hasConsumers();
+    boolean isInUse() {
+        return isAwaitingConsumers || host.hasConsumers();
     }
 
-    /** What {@link #isConsumed} says in the active cluster. */
-    void consumedThere(boolean isConsumed) {
+    /** What {@link #isInUse} says in the active cluster. */
+    void setInUseRemotely(boolean isInUse) {
         if (mode == QueueMode.PASSIVE) {
-            isAwaiting = isConsumed;
+            isAwaitingConsumers = isInUse;
         }
     }
 
     /** Cancels the timer and the query. */
     void cancel() {
-        query++;
-        isDeciding = false;
-        isOverdue = false;
+        currentQueryId++;
+        isDecisionPending = false;
+        isDeletionOverdue = false;
         if (timer != null) {
             timer.cancel();
             timer = null;
         }
     }
 
-    private void await(long nanos) {
-        timer = executor.schedule(this::deleteUnlessConsumed, nanos);
+    private void scheduleCheck(long delayNanos) {
+        timer = executor.schedule(this::deleteIfUnused, delayNanos);
     }
 
-    private void deleteUnlessConsumed() {
+    private void deleteIfUnused() {
         timer = null;
-        long own = ++query;
+        long queryId = ++currentQueryId;
         host.queryUsage(idleNanos -> {
-            if (own == query) {
+            if (queryId == currentQueryId) {
                 onUsage(idleNanos);
             }
         });
     }
 
     private void onUsage(long idleNanos) {
-        boolean hasWaited = !isDeciding;
-        isDeciding = false;
+        boolean hasWaited = !isDecisionPending;
+        isDecisionPending = false;
         if (host.hasConsumers()) {
-            isAwaiting = false;
-        } else if (idleNanos == UsageSource.CONSUMED || idleNanos == UsageSource.UNKNOWN) {
-            isOverdue |= !hasWaited && idleNanos == UsageSource.UNKNOWN;
-            await(RETURN_NANOS);
+            isAwaitingConsumers = false;
+        } else if (idleNanos == UsageSource.IN_USE || idleNanos == UsageSource.UNKNOWN) {
+            isDeletionOverdue |= !hasWaited && idleNanos == UsageSource.UNKNOWN;
+            scheduleCheck(RECONNECT_GRACE_NANOS);
         } else {
-            isAwaiting = false;
+            isAwaitingConsumers = false;
             host.delete(hasWaited);
         }
     }

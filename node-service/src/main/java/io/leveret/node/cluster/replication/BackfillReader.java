@@ -22,10 +22,10 @@ final class BackfillReader {
     private final ReplicaComponents replica;
 
     /** By node. They are cancelled with the leadership, so that a deleted queue leaves memory during an alarm. */
-    private final Map<Integer, SyncScheduler.Permit> waiting = new HashMap<>();
+    private final Map<Integer, SyncScheduler.Permit> pendingPermits = new HashMap<>();
 
     /** Set while the core chooses the messages for a granted read. */
-    private SyncScheduler.@Nullable Permit granted;
+    private SyncScheduler.@Nullable Permit grantedPermit;
 
     private boolean isClosed;
 
@@ -33,65 +33,65 @@ final class BackfillReader {
         this.replica = replica;
     }
 
-    void read(LeaderCore core, MirrorSession session, List<LiveMessage> wanted) {
-        long bytes = bytes(wanted);
-        SyncScheduler.Permit permit = granted;
+    void read(LeaderCore core, MirrorSession session, List<LiveMessage> messages) {
+        long bytes = totalBytes(messages);
+        SyncScheduler.Permit permit = grantedPermit;
         PeerLink link = replica.links().link(session.node());
         if (link == null || !link.isOpen()) {
             return; // the session ends with its link
         }
         if (permit != null && bytes <= permit.bytes()) {
-            read(replica, wanted, permit, copies -> {
+            read(replica, messages, permit, copies -> {
                 if (!isClosed) {
-                    core.bodiesRead(session, copies);
+                    core.onBodiesRead(session, copies);
                 }
             });
-            granted = null;
+            grantedPermit = null;
         } else {
             // Consumers change the choice meanwhile. The margin keeps the permit valid.
-            long reserved = Math.max(bytes, Math.min(2 * bytes, LeaderSettings.DEFAULT.syncBatchBytes()));
-            SyncScheduler sync = replica.context().sync;
-            SyncScheduler.Permit replaced = waiting.put(
+            long reservedBytes = Math.max(bytes, Math.min(2 * bytes, LeaderSettings.DEFAULT.syncBatchBytes()));
+            SyncScheduler scheduler = replica.context().syncScheduler;
+            SyncScheduler.Permit previousPermit = pendingPermits.put(
                     session.node(),
-                    sync.submit(
-                            new SyncScheduler.Request(link, session.missingCount(), reserved),
-                            later -> replica.executor().execute(() -> resume(core, session, later))));
-            if (replaced != null) {
-                sync.cancel(replaced);
+                    scheduler.submit(
+                            new SyncScheduler.Request(link, session.missingCount(), reservedBytes),
+                            newPermit -> replica.executor().execute(() -> resume(core, session, newPermit))));
+            if (previousPermit != null) {
+                scheduler.cancel(previousPermit);
             }
         }
     }
 
     private void resume(LeaderCore core, MirrorSession session, SyncScheduler.Permit permit) {
-        waiting.remove(session.node(), permit);
-        granted = permit;
+        pendingPermits.remove(session.node(), permit);
+        grantedPermit = permit;
         try {
             if (!isClosed) {
                 core.resumeBackfill(session);
-                replica.batchEnd().plan();
+                replica.endOfBatchTask().schedule();
             }
         } finally {
-            if (granted != null) {
-                granted = null;
+            if (grantedPermit != null) {
+                grantedPermit = null;
                 permit.release();
             }
         }
     }
 
-    static long bytes(List<LiveMessage> messages) {
+    static long totalBytes(List<LiveMessage> messages) {
         return messages.stream().mapToLong(LiveMessage::bytes).sum();
     }
 
-    /** Reads messages for another replica, and releases the permit when {@code send} has passed them to the link. */
+    /** Reads messages for another replica, and releases the permit when {@code sender} has passed them to the link. */
     static void read(
             ReplicaComponents replica,
-            List<LiveMessage> wanted,
+            List<LiveMessage> messages,
             SyncScheduler.Permit permit,
-            Consumer<List<MessageCopy>> send) {
-        replica.disk().readCopies(wanted, copies -> {
-            replica.executor().call(() -> {
-                send.accept(copies);
-                replica.batchEnd().plan();
+            Consumer<List<MessageCopy>> sender) {
+        replica.disk().readCopies(messages, copies -> {
+            replica.executor().runIsolated(() -> {
+                sender.accept(copies);
+                replica.endOfBatchTask().schedule();
             });
             permit.release();
         });
@@ -99,6 +99,6 @@ final class BackfillReader {
 
     void close() {
         isClosed = true;
-        waiting.values().forEach(replica.context().sync::cancel);
+        pendingPermits.values().forEach(replica.context().syncScheduler::cancel);
     }
 }

@@ -10,20 +10,23 @@ import io.leveret.node.broker.queue.core.ResidentBodies;
  * journal first. Owned by the queue's executor.
  */
 final class BodyEvictor {
-    private static final long PAGED_BYTES_AT_ONCE = 1 << 20;
+    private static final long MAX_PAGE_OUT_BYTES = 1 << 20;
     /** After a batch that pages out this much, more may be left. */
-    private static final long BEHIND_BYTES = 256 << 10;
+    private static final long BACKLOG_THRESHOLD_BYTES = 256 << 10;
 
     private final ReplicaComponents replica;
     private final ResidentBodies bodies;
-    private final CoalescingTimer.Task later;
-    private long pagedPosition = LiveMessage.NO_POSITION;
+    private final CoalescingTimer.Task delayedEviction;
+    private long lastPagedPosition = LiveMessage.NO_POSITION;
 
     BodyEvictor(ReplicaComponents replica, QueuePolicy policy) {
         this.replica = replica;
-        this.bodies =
-                new ResidentBodies(replica.state().queue().live(), replica.context().budget, replica.disk()::isOnDisk);
-        this.later = replica.disk().loop().soon().task(replica.executor().contained(this::planTrim));
+        this.bodies = new ResidentBodies(
+                replica.state().queue().live(), replica.context().memoryBudget, replica.disk()::isOnDisk);
+        this.delayedEviction = replica.disk()
+                .loop()
+                .shortDelay()
+                .newTask(replica.executor().withErrorHandling(this::scheduleEviction));
         bodies.setLazy(policy.isLazy());
     }
 
@@ -37,22 +40,23 @@ final class BodyEvictor {
      * @return whether transient messages arrive faster than they are paged out. Their answers must then wait, because
      *     nothing else slows their publishers down. Another batch follows soon.
      */
-    boolean trim(boolean isMirror) {
-        bodies.setUnread(isMirror && replica.state().isDurable());
+    boolean evict(boolean isMirror) {
+        bodies.setDurableMirror(isMirror && replica.state().isDurable());
         bodies.trim();
-        if (!bodies.isOver() || isAllJournalled()) {
+        if (!bodies.isOverLimit() || isAllJournalled()) {
             return false;
         }
         // A journal that cannot keep up would hold the same bodies in memory once more.
         if (replica.disk().isCongested()) {
-            later.plan();
+            delayedEviction.schedule();
             return true;
         }
-        boolean isBehind = page() >= BEHIND_BYTES;
+        boolean isBehind = pageOut() >= BACKLOG_THRESHOLD_BYTES;
         if (isBehind) {
-            replica.executor().execute(this::planTrim);
-        } else if (pagedPosition != LiveMessage.NO_POSITION && !replica.disk().isOnDisk(pagedPosition)) {
-            later.plan();
+            replica.executor().execute(this::scheduleEviction);
+        } else if (lastPagedPosition != LiveMessage.NO_POSITION
+                && !replica.disk().isOnDisk(lastPagedPosition)) {
+            delayedEviction.schedule();
         }
         return isBehind;
     }
@@ -63,21 +67,21 @@ final class BodyEvictor {
     }
 
     /** @return the bytes that were paged out */
-    private long page() {
+    private long pageOut() {
         long bytes = 0;
-        for (LiveMessage each : bodies.unplaced(PAGED_BYTES_AT_ONCE)) {
+        for (LiveMessage each : bodies.nextUnjournalled(MAX_PAGE_OUT_BYTES)) {
             Message message = each.message();
             // A persistent message of a durable queue is on its way to the journal already.
             if (message != null && !(replica.state().isDurable() && each.isPersistent())) {
-                pagedPosition = replica.disk().page(each, message);
+                lastPagedPosition = replica.disk().pageOut(each, message);
                 bytes += message.memoryBytes();
             }
         }
         return bytes;
     }
 
-    private void planTrim() {
-        replica.batchEnd().plan();
+    private void scheduleEviction() {
+        replica.endOfBatchTask().schedule();
     }
 
     /** Whether the share of this replica may shrink when other queues grow. */

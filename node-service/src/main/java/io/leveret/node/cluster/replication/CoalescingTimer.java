@@ -8,46 +8,46 @@ import java.util.List;
 /** Runs tasks after a delay at the latest, with one timer for all queues of an event loop. Owned by the loop. */
 final class CoalescingTimer {
     private final SerialExecutor executor;
-    private final long nanos;
+    private final long delayNanos;
 
     /** Bound: each task once. */
-    private List<Task> planned = new ArrayList<>();
+    private List<Task> scheduledTasks = new ArrayList<>();
 
-    CoalescingTimer(SerialExecutor executor, Duration longest) {
+    CoalescingTimer(SerialExecutor executor, Duration maxDelay) {
         this.executor = executor;
-        this.nanos = longest.toNanos();
+        this.delayNanos = maxDelay.toNanos();
     }
 
     /** Work that runs once, however often it was planned. */
     final class Task {
-        private final Runnable work;
-        private boolean isPlanned;
+        private final Runnable action;
+        private boolean isScheduled;
 
-        private Task(Runnable work) {
-            this.work = work;
+        private Task(Runnable action) {
+            this.action = action;
         }
 
-        void plan() {
-            if (!isPlanned) {
-                isPlanned = true;
-                if (planned.isEmpty()) {
-                    executor.schedule(CoalescingTimer.this::runAll, nanos);
+        void schedule() {
+            if (!isScheduled) {
+                isScheduled = true;
+                if (scheduledTasks.isEmpty()) {
+                    executor.schedule(CoalescingTimer.this::runAll, delayNanos);
                 }
-                planned.add(this);
+                scheduledTasks.add(this);
             }
         }
     }
 
-    Task task(Runnable work) {
-        return new Task(work);
+    Task newTask(Runnable action) {
+        return new Task(action);
     }
 
     private void runAll() {
-        List<Task> due = planned;
-        planned = new ArrayList<>();
-        for (Task each : due) {
-            each.isPlanned = false;
-            each.work.run();
+        List<Task> dueTasks = scheduledTasks;
+        scheduledTasks = new ArrayList<>();
+        for (Task task : dueTasks) {
+            task.isScheduled = false;
+            task.action.run();
         }
     }
 }

@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfirmTrace {
     /** The longest wait for a message and its confirm together. Another node waits a little longer for the answer. */
-    static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private record PendingStep(int node, String what, Supplier<MessageId> progress) {}
+    private record PendingStep(int node, String description, Supplier<MessageId> progress) {}
 
     private final LeaderCore core;
     private final ReplicaContext context;
     private final CompletableFuture<MessageTrace> result = new CompletableFuture<>();
     private final List<MessageTrace.Step> steps = new ArrayList<>();
-    private final List<PendingStep> awaited = new ArrayList<>();
-    private MessageId id = MessageId.ZERO;
+    private final List<PendingStep> pendingSteps = new ArrayList<>();
+    private MessageId tracedId = MessageId.ZERO;
     private long acceptedAt;
 
     ConfirmTrace(LeaderCore core, ReplicaContext context) {
@@ -41,35 +41,38 @@ final class ConfirmTrace {
     }
 
     /** The leader has accepted a message. Only the first counts. */
-    void accepted(MessageId accepted, Message message) {
+    void onAccepted(MessageId messageId, Message message) {
         if (!steps.isEmpty()) {
             return;
         }
-        id = accepted;
+        tracedId = messageId;
         acceptedAt = context.clock.nanoTime();
-        int self = context.self();
-        boolean isStored = message.isPersistent() && core.state().isDurable();
-        note(0L, self, "accepted " + message.body().length + " bytes, " + (isStored ? "persistent" : "transient"));
-        if (isStored) {
-            awaited.add(new PendingStep(self, "on disk", core.state()::durableEnd));
+        int self = context.localNodeNumber();
+        boolean needsFsync = message.isPersistent() && core.state().isDurable();
+        addStep(0L, self, "accepted " + message.body().length + " bytes, " + (needsFsync ? "persistent" : "transient"));
+        if (needsFsync) {
+            pendingSteps.add(new PendingStep(self, "on disk", core.state()::durableEnd));
         }
-        for (MirrorSession each : core.sessions()) {
-            awaited.add(
-                    isStored
-                            ? new PendingStep(each.node(), "on disk", each::durable)
-                            : new PendingStep(each.node(), "received", each::received));
+        for (MirrorSession session : core.sessions()) {
+            pendingSteps.add(
+                    needsFsync
+                            ? new PendingStep(session.node(), "on disk", session::durable)
+                            : new PendingStep(session.node(), "received", session::received));
         }
-        awaited.add(new PendingStep(self, "committed", isStored ? core::durable : core::committed));
+        pendingSteps.add(new PendingStep(self, "committed", needsFsync ? core::durable : core::committed));
     }
 
-    void look() {
-        for (Iterator<PendingStep> left = awaited.iterator(); left.hasNext(); ) {
-            PendingStep each = left.next();
-            if (each.progress().get().compareTo(id) >= 0) {
-                left.remove();
-                note(TimeUnit.NANOSECONDS.toMicros(context.clock.nanoTime() - acceptedAt), each.node(), each.what());
-                if (!left.hasNext()) {
-                    end();
+    void checkProgress() {
+        for (Iterator<PendingStep> iterator = pendingSteps.iterator(); iterator.hasNext(); ) {
+            PendingStep step = iterator.next();
+            if (step.progress().get().compareTo(tracedId) >= 0) {
+                iterator.remove();
+                addStep(
+                        TimeUnit.NANOSECONDS.toMicros(context.clock.nanoTime() - acceptedAt),
+                        step.node(),
+                        step.description());
+                if (!iterator.hasNext()) {
+                    finish();
                     return;
                 }
             }
@@ -77,13 +80,14 @@ final class ConfirmTrace {
     }
 
     /** The message is committed, the time is over, or the leadership. */
-    void end() {
-        awaited.forEach(each -> note(null, each.node(), each.what()));
-        awaited.clear();
+    void finish() {
+        pendingSteps.forEach(step -> addStep(null, step.node(), step.description()));
+        pendingSteps.clear();
         result.complete(new MessageTrace(List.copyOf(steps)));
     }
 
-    private void note(@Nullable Long micros, int node, String what) {
-        steps.add(new MessageTrace.Step(micros, String.valueOf(context.numbers().name(node)), what));
+    private void addStep(@Nullable Long micros, int node, String description) {
+        steps.add(new MessageTrace.Step(
+                micros, String.valueOf(context.nodeNumbers().name(node)), description));
     }
 }

@@ -31,17 +31,17 @@ import org.slf4j.LoggerFactory;
  */
 final class CorruptBodyRepairer {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptBodyRepairer.class);
-    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Within this time a node restarts and reads its journal back. */
-    private static final long SEARCH_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+    private static final long SEARCH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final ReplicaComponents replica;
     private final LeaderCore core;
     private final ReplicaOutput output;
     /** The messages that are being searched for. */
-    private final Set<MessageId> searching = new HashSet<>();
+    private final Set<MessageId> idsInRepair = new HashSet<>();
     /** When the first request for each message was sent. The wait for memory before that does not count. */
-    private final Map<MessageId, Long> since = new HashMap<>();
+    private final Map<MessageId, Long> firstRequestNanos = new HashMap<>();
 
     private boolean isClosed;
 
@@ -54,11 +54,12 @@ final class CorruptBodyRepairer {
     /**
      * A read has failed. The reader tries again now and then, so this is called again and again for the same message.
      */
-    void rescue(BodyReader.Request lost) {
-        LiveMessage entry = replica.state().queue().live().get(lost.id());
-        boolean isHere = entry == null || entry.message() != null || entry.position() != lost.position();
-        if (!isHere && !isClosed && searching.add(lost.id())) {
-            fetch(lost.id());
+    void repair(BodyReader.Request failedRead) {
+        LiveMessage entry = replica.state().queue().live().get(failedRead.id());
+        boolean isRepairUnneeded =
+                entry == null || entry.message() != null || entry.position() != failedRead.position();
+        if (!isRepairUnneeded && !isClosed && idsInRepair.add(failedRead.id())) {
+            fetch(failedRead.id());
         }
     }
 
@@ -66,49 +67,49 @@ final class CorruptBodyRepairer {
     private void fetch(MessageId id) {
         LiveMessage entry = replica.state().queue().live().get(id);
         MessagePool.Share memory = replica.context().deliveryMemory().pool().share(MessagePool.Use.JOBS);
-        Runnable request = () -> request(id, memory);
+        Runnable sendTask = () -> sendRequest(id, memory);
         if (memory.claim(
-                entry == null ? 0 : entry.bytes(), () -> replica.executor().execute(request))) {
-            request.run();
+                entry == null ? 0 : entry.bytes(), () -> replica.executor().execute(sendTask))) {
+            sendTask.run();
         }
     }
 
-    private void request(MessageId id, MessagePool.Share memory) {
+    private void sendRequest(MessageId id, MessagePool.Share memory) {
         if (isClosed) {
             memory.close();
             return;
         }
-        since.putIfAbsent(id, replica.context().clock.nanoTime());
+        firstRequestNanos.putIfAbsent(id, replica.context().clock.nanoTime());
         replica.context()
-                .rescue
+                .bodyFetcher
                 .fetch(
                         replica.incarnation(),
                         id,
-                        replica.peers().live(),
-                        answer -> replica.executor().execute(() -> {
+                        replica.peers().liveNodes(),
+                        response -> replica.executor().execute(() -> {
                             memory.close();
-                            fetched(id, answer);
+                            onFetched(id, response);
                         }));
     }
 
-    private void fetched(MessageId id, ReplicaBodyFetcher.FetchResult found) {
+    private void onFetched(MessageId id, ReplicaBodyFetcher.FetchResult result) {
         if (isClosed) {
             return;
         }
-        MessageCopy copy = found.copy();
-        long searched = replica.context().clock.nanoTime() - since.getOrDefault(id, 0L);
+        MessageCopy copy = result.copy();
+        long elapsedNanos = replica.context().clock.nanoTime() - firstRequestNanos.getOrDefault(id, 0L);
         if (copy == null
-                && !(found.isCertain() && replica.peers().areAllLive())
-                && searched < SEARCH_NANOS_MAX
+                && !(result.isDefinitive() && replica.peers().isEveryReplicaLive())
+                && elapsedNanos < SEARCH_TIMEOUT_NANOS
                 && replica.state().queue().live().contains(id)) {
-            replica.executor().schedule(() -> fetch(id), AGAIN_NANOS);
+            replica.executor().schedule(() -> fetch(id), RETRY_DELAY_NANOS);
             return;
         }
-        searching.remove(id);
-        since.remove(id);
+        idsInRepair.remove(id);
+        firstRequestNanos.remove(id);
         if (copy == null) {
             LOG.error("queue {}: message {} is corrupt on every replica and is dropped", replica.name(), id);
-            replica.context().lost.dropped(replica.incarnation(), id);
+            replica.context().lossTracker.recordDropped(replica.incarnation(), id);
             core.dropCorrupt(id);
         } else if (replica.state().queue().live().attach(id, copy.message())) {
             LOG.warn(
@@ -116,9 +117,10 @@ final class CorruptBodyRepairer {
                     replica.name(),
                     id);
             replica.state()
-                    .journal(new ReplicaRecord.Backfilled(copy), replica.state().end(), output);
+                    .writeToJournal(
+                            new ReplicaRecord.Backfilled(copy), replica.state().end(), output);
         }
-        replica.batchEnd().plan();
+        replica.endOfBatchTask().schedule();
     }
 
     void close() {

@@ -17,21 +17,21 @@ import org.slf4j.LoggerFactory;
  * The replicas of this node that lack records since its last start.
  *
  * @param reasons what is wrong with each, by generation
- * @param isWhole whether nothing tells whose some of the lost records were: then any replica of the node may lack some
+ * @param affectsAllReplicas whether nothing tells whose some of the lost records were: then any replica of the node may lack some
  */
-record CorruptReplicas(Map<Long, String> reasons, boolean isWhole) {
+record CorruptReplicas(Map<Long, String> reasons, boolean affectsAllReplicas) {
     static final CorruptReplicas NONE = new CorruptReplicas(Map.of(), false);
 
     private static final Logger LOG = LoggerFactory.getLogger(CorruptReplicas.class);
-    private static final int NAMED_MAX = 100;
+    private static final int MAX_LOGGED_QUEUES = 100;
 
     private boolean contains(@Nullable Replica replica) {
-        return replica != null && (isWhole || reasons.containsKey(replica.generation()));
+        return replica != null && (affectsAllReplicas || reasons.containsKey(replica.generation()));
     }
 
-    private List<QueuePlacement> queues(ClusterImage image, NodeName self) {
+    private List<QueuePlacement> affectedQueues(ClusterImage image, NodeName self) {
         return image.placements().values().stream()
-                .filter(each -> contains(each.replica(self)) && isDurable(image, each))
+                .filter(placement -> contains(placement.replica(self)) && isDurable(image, placement))
                 .toList();
     }
 
@@ -43,40 +43,42 @@ record CorruptReplicas(Map<Long, String> reasons, boolean isWhole) {
 
     /** The incarnations of the queues whose replicas on this node are damaged. */
     Set<Long> incarnations(ClusterImage image, NodeName self) {
-        return queues(image, self).stream().map(QueuePlacement::incarnation).collect(Collectors.toSet());
+        return affectedQueues(image, self).stream()
+                .map(QueuePlacement::incarnation)
+                .collect(Collectors.toSet());
     }
 
     /** What is wrong with the replicas on this node, for operators, by incarnation. */
-    Map<Long, String> sentences(ClusterImage image, NodeName self) {
-        return queues(image, self).stream()
-                .collect(Collectors.toMap(QueuePlacement::incarnation, each -> reason(each.replica(self))));
+    Map<Long, String> descriptions(ClusterImage image, NodeName self) {
+        return affectedQueues(image, self).stream()
+                .collect(Collectors.toMap(QueuePlacement::incarnation, placement -> describe(placement.replica(self))));
     }
 
-    private String reason(@Nullable Replica here) {
-        String why = here == null ? null : reasons.get(here.generation());
-        return why == null
+    private String describe(@Nullable Replica localReplica) {
+        String reason = localReplica == null ? null : reasons.get(localReplica.generation());
+        return reason == null
                 ? "this node may have lost messages to disk corruption: part of the journal is unreadable"
-                : "this node has lost messages to disk corruption: " + why;
+                : "this node has lost messages to disk corruption: " + reason;
     }
 
     /** Tells the operator which queues are concerned, and what becomes of them. */
     void log(ClusterImage image, NodeName self) {
-        List<QueuePlacement> queues = queues(image, self);
-        for (QueuePlacement each : queues.subList(0, Math.min(NAMED_MAX, queues.size()))) {
-            List<NodeName> others = each.replicas().stream()
+        List<QueuePlacement> queues = affectedQueues(image, self);
+        for (QueuePlacement placement : queues.subList(0, Math.min(MAX_LOGGED_QUEUES, queues.size()))) {
+            List<NodeName> otherNodes = placement.replicas().stream()
                     .map(Replica::node)
                     .filter(node -> !node.equals(self))
                     .toList();
             LOG.error(
                     "queue {}: {}. {}",
-                    each.queue(),
-                    reason(each.replica(self)),
-                    others.isEmpty()
+                    placement.queue(),
+                    describe(placement.replica(self)),
+                    otherNodes.isEmpty()
                             ? "No other node has a copy, so the queue serves what is left"
-                            : "The missing messages are recovered from the replicas on " + others);
+                            : "The missing messages are recovered from the replicas on " + otherNodes);
         }
-        if (queues.size() > NAMED_MAX) {
-            LOG.error("{} more queues are affected", queues.size() - NAMED_MAX);
+        if (queues.size() > MAX_LOGGED_QUEUES) {
+            LOG.error("{} more queues are affected", queues.size() - MAX_LOGGED_QUEUES);
         }
     }
 }

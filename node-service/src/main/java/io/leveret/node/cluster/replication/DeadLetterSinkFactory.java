@@ -9,13 +9,13 @@ import io.leveret.node.runtime.SerialExecutor;
 @FunctionalInterface
 public interface DeadLetterSinkFactory {
     /** Drops all dead letters. */
-    DeadLetterSinkFactory DROPPING =
-            (queue, source, executor) -> (id, message, why, committed) -> executor.execute(committed);
+    DeadLetterSinkFactory DISCARDING =
+            (queue, source, executor) -> (id, message, reason, onCommitted) -> executor.execute(onCommitted);
 
     /**
      * @param source the queue's incarnation and the epoch of the leadership
      * @param executor the queue's executor. The sink is called on it, and reports on it that a dead letter is
      *     committed.
      */
-    DeadLetterSink sinkOf(QueueName queue, DeadLetterSource source, SerialExecutor executor);
+    DeadLetterSink create(QueueName queue, DeadLetterSource source, SerialExecutor executor);
 }

@@ -38,7 +38,7 @@ final class DeletionLog implements MetadataListener {
     private final long boot;
     private final Consumer<String> log;
     /** By incarnation. */
-    private final Map<Long, Cause> expected = new ConcurrentHashMap<>();
+    private final Map<Long, Cause> expectedDeletions = new ConcurrentHashMap<>();
 
     DeletionLog(NodeName self, long boot, Consumer<String> log) {
         this.self = self;
@@ -47,49 +47,49 @@ final class DeletionLog implements MetadataListener {
     }
 
     void expect(long incarnation, Cause cause) {
-        expected.put(incarnation, cause);
+        expectedDeletions.put(incarnation, cause);
     }
 
     /** Must be called when the leadership ends. */
     void cancel(long incarnation) {
-        expected.remove(incarnation);
+        expectedDeletions.remove(incarnation);
     }
 
     @Override
-    public void changed(ClusterDelta delta, ClusterImage image) {
+    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         List<QueueDefinition> queues = delta.definitions().queuesDeleted();
         List<ExchangeDefinition> exchanges = delta.definitions().exchangesDeleted();
         if ((queues.isEmpty() && exchanges.isEmpty()) || isReplay(image)) {
             return;
         }
         if (!delta.nodes().isEmpty()) {
-            write(describeNodes(delta, image), queues, exchanges);
+            logDeletions(describeNodes(delta, image), queues, exchanges);
             return;
         }
         Set<QueueName> orphaned = deletedBy(Cause.CONSUMERS_LOST, delta);
         if (!orphaned.isEmpty()) {
-            write(
+            logDeletions(
                     "consumers were lost in a node failure or partition, and none has returned",
                     queues.stream()
-                            .filter(each -> orphaned.contains(each.name()))
+                            .filter(queue -> orphaned.contains(queue.name()))
                             .toList(),
                     exchanges);
         } else if (!exchanges.isEmpty() && !deletedBy(Cause.EXPIRED, delta).isEmpty()) {
-            write("the last bound queues have expired", List.of(), exchanges);
+            logDeletions("the last bound queues have expired", List.of(), exchanges);
         }
     }
 
     /** A starting node replays entries from before its boot. */
     private boolean isReplay(ClusterImage image) {
-        ClusterNode own = image.node(self);
-        return own == null || own.boot() != boot;
+        ClusterNode localNode = image.node(self);
+        return localNode == null || localNode.boot() != boot;
     }
 
     private Set<QueueName> deletedBy(Cause cause, ClusterDelta delta) {
         Set<QueueName> names = new HashSet<>();
-        for (ClusterDelta.PlacementChange each : delta.placements()) {
-            if (each.after() == null && expected.get(each.incarnation()) == cause) {
-                names.add(each.queue());
+        for (ClusterDelta.PlacementChange change : delta.placements()) {
+            if (change.after() == null && expectedDeletions.get(change.incarnation()) == cause) {
+                names.add(change.queue());
             }
         }
         return names;
@@ -98,7 +98,7 @@ final class DeletionLog implements MetadataListener {
     private static String describeNodes(ClusterDelta delta, ClusterImage image) {
         return delta.nodes().stream()
                 .sorted()
-                .map(each -> "node " + each + " " + describe(image.node(each)))
+                .map(node -> "node " + node + " " + describe(image.node(node)))
                 .collect(Collectors.joining(" and "));
     }
 
@@ -109,25 +109,25 @@ final class DeletionLog implements MetadataListener {
         return node.isLive() ? "has restarted" : "is down";
     }
 
-    private void write(String cause, List<QueueDefinition> queues, List<ExchangeDefinition> exchanges) {
+    private void logDeletions(String cause, List<QueueDefinition> queues, List<ExchangeDefinition> exchanges) {
         // Exclusive queues are many, and least likely to be missed.
         List<QueueDefinition> sorted = queues.stream()
                 .sorted(Comparator.comparing(QueueDefinition::isExclusive))
                 .toList();
         log.accept(Stream.of(
-                        list("queue", sorted, each -> each.name() + " (" + kind(each) + ")"),
-                        list("exchange", exchanges, each -> each.name() + " (" + kind(each) + ")"))
+                        formatList("queue", sorted, queue -> queue.name() + " (" + kind(queue) + ")"),
+                        formatList("exchange", exchanges, exchange -> exchange.name() + " (" + kind(exchange) + ")"))
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.joining("; and ", cause + ", which deleted ", "")));
     }
 
-    private static <T> String list(String noun, List<T> all, Function<T, String> format) {
-        if (all.isEmpty()) {
+    private static <T> String formatList(String noun, List<T> items, Function<T, String> formatter) {
+        if (items.isEmpty()) {
             return "";
         }
-        return all.size() + " " + noun + (all.size() == 1 ? ": " : "s: ")
-                + all.stream().limit(MAX_NAMES).map(format).collect(Collectors.joining(", "))
-                + (all.size() > MAX_NAMES ? ", and " + (all.size() - MAX_NAMES) + " more" : "");
+        return items.size() + " " + noun + (items.size() == 1 ? ": " : "s: ")
+                + items.stream().limit(MAX_NAMES).map(formatter).collect(Collectors.joining(", "))
+                + (items.size() > MAX_NAMES ? ", and " + (items.size() - MAX_NAMES) + " more" : "");
     }
 
     private static String kind(QueueDefinition queue) {

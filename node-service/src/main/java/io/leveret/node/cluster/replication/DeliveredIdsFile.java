@@ -31,32 +31,32 @@ import org.slf4j.LoggerFactory;
  */
 public final class DeliveredIdsFile {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveredIdsFile.class);
-    private static final String FILE = "delivered";
+    private static final String FILE_NAME = "delivered";
     private static final int VERSION = 1;
     /** The epoch without a leader, and that of the restart. More epochs would mean that another node has led. */
-    private static final int EPOCHS_MAX = 2;
+    private static final int MAX_EPOCH_GAP = 2;
 
     /** From the last stop, by the generation of the replica. */
-    private final Map<Long, DeliveryRecord> found = new ConcurrentHashMap<>();
+    private final Map<Long, DeliveryRecord> loaded = new ConcurrentHashMap<>();
     /** For the next start, by the generation of the replica. */
-    private final Map<Long, DeliveryRecord> noted = new ConcurrentHashMap<>();
+    private final Map<Long, DeliveryRecord> recorded = new ConcurrentHashMap<>();
 
     private record DeliveryRecord(long epoch, IdRangeSet delivered) {}
 
     DeliveredIdsFile() {}
 
     /** Changes nothing. @throws UnknownFormatException when another release has written the file in the data folder */
-    public static void checkVersion(Path data) throws IOException {
-        Path file = data.resolve(FILE);
+    public static void checkVersion(Path dataDirectory) throws IOException {
+        Path file = dataDirectory.resolve(FILE_NAME);
         try {
-            new AtomicFile(file).read().ifPresent(DeliveredIdsFile::open);
+            new AtomicFile(file).read().ifPresent(DeliveredIdsFile::openReader);
         } catch (CodecException e) {
-            FormatVersionCheck.refuseIfUnknown(file, e);
+            FormatVersionCheck.throwIfUnknownFormat(file, e);
         }
     }
 
-    private static RecordReader open(byte[] bytes) {
-        RecordReader in = RecordReader.ofSealed(bytes);
+    private static RecordReader openReader(byte[] bytes) {
+        RecordReader in = RecordReader.ofChecksummed(bytes);
         int version = in.getByte();
         if (version != VERSION) {
             throw CodecException.unknown("version", version);
@@ -65,40 +65,40 @@ public final class DeliveredIdsFile {
     }
 
     /** Reads and deletes the file in the data folder. Blocks. Before any queue serves. */
-    public void takeFrom(Path data) throws IOException {
-        Path file = data.resolve(FILE);
+    public void loadAndDelete(Path dataDirectory) throws IOException {
+        Path file = dataDirectory.resolve(FILE_NAME);
         Optional<byte[]> bytes = new AtomicFile(file).read();
         if (bytes.isEmpty()) {
             return;
         }
         Files.delete(file);
-        AtomicFile.fsyncFolder(data);
+        AtomicFile.fsyncDirectory(dataDirectory);
         try {
-            RecordReader in = open(bytes.get());
-            for (int left = in.getCount(); left > 0; left--) {
-                found.put(in.getVar(), new DeliveryRecord(in.getVar(), in.getRuns()));
+            RecordReader in = openReader(bytes.get());
+            for (int remaining = in.getCount(); remaining > 0; remaining--) {
+                loaded.put(in.getVarint(), new DeliveryRecord(in.getVarint(), in.getRanges()));
             }
         } catch (CodecException e) {
             LOG.warn("{} is corrupt, so all messages are marked as redelivered: {}", file, e.getMessage());
         }
     }
 
-    /** Writes the file into the data folder. Blocks. After {@link LocalReplicas#endDeliveries}. */
-    public void storeIn(Path data) {
-        Map<Long, DeliveryRecord> all = Map.copyOf(noted);
-        if (all.isEmpty()) {
+    /** Writes the file into the data folder. Blocks. After {@link LocalReplicas#stopDeliveries}. */
+    public void save(Path dataDirectory) {
+        Map<Long, DeliveryRecord> entries = Map.copyOf(recorded);
+        if (entries.isEmpty()) {
             return;
         }
         RecordWriter out = new RecordWriter();
         out.putByte(VERSION);
-        out.putVar(all.size());
-        all.forEach((generation, note) -> {
-            out.putVar(generation);
-            out.putVar(note.epoch());
-            out.putRuns(note.delivered());
+        out.putVarint(entries.size());
+        entries.forEach((generation, entry) -> {
+            out.putVarint(generation);
+            out.putVarint(entry.epoch());
+            out.putRanges(entry.delivered());
         });
         try {
-            new AtomicFile(data.resolve(FILE)).write(out.sealed());
+            new AtomicFile(dataDirectory.resolve(FILE_NAME)).write(out.finishWithChecksum());
         } catch (IOException e) {
             LOG.warn(
                     "cannot save the delivery state, so all messages will be marked"
@@ -107,22 +107,22 @@ public final class DeliveredIdsFile {
         }
     }
 
-    void note(long generation, long epoch, IdRangeSet delivered) {
-        noted.put(generation, new DeliveryRecord(epoch, PlannedMove.bounded(delivered)));
+    void recordDelivered(long generation, long epoch, IdRangeSet delivered) {
+        recorded.put(generation, new DeliveryRecord(epoch, PlannedMove.limitRanges(delivered)));
     }
 
     /** Whether the replica must deliver nothing more in this process. */
-    boolean isNoted(long generation) {
-        return noted.containsKey(generation);
+    boolean isRecorded(long generation) {
+        return recorded.containsKey(generation);
     }
 
     /** What a replica had delivered, for its first leadership after the start; null: not known. */
     @Nullable
-    IdRangeSet take(long generation, ReplicaSet placement) {
-        DeliveryRecord note = found.remove(generation);
-        if (note == null || placement.replicas().size() > 1 || placement.epoch() > note.epoch() + EPOCHS_MAX) {
+    IdRangeSet takeDelivered(long generation, ReplicaSet placement) {
+        DeliveryRecord entry = loaded.remove(generation);
+        if (entry == null || placement.replicas().size() > 1 || placement.epoch() > entry.epoch() + MAX_EPOCH_GAP) {
             return null;
         }
-        return note.delivered();
+        return entry.delivered();
     }
 }

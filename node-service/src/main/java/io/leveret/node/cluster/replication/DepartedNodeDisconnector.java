@@ -27,18 +27,18 @@ final class DepartedNodeDisconnector implements MetadataListener, PeerListener {
     }
 
     /** Begins to follow the metadata and the links. */
-    static void watch(MetadataStore store, PeerTransport transport) {
-        DepartedNodeDisconnector made = new DepartedNodeDisconnector(store, transport);
-        store.addListener(made);
-        transport.listen(made);
+    static void register(MetadataStore store, PeerTransport transport) {
+        DepartedNodeDisconnector disconnector = new DepartedNodeDisconnector(store, transport);
+        store.addListener(disconnector);
+        transport.addListener(disconnector);
     }
 
     @Override
-    public void changed(ClusterDelta delta, ClusterImage image) {
+    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         Set<NodeName> nodes = delta.isReload() ? image.nodes().keySet() : delta.nodes();
-        for (NodeName each : nodes) {
-            PeerLink link = transport.link(each);
-            if (link != null && hasLeft(image.node(each), link)) {
+        for (NodeName node : nodes) {
+            PeerLink link = transport.link(node);
+            if (link != null && hasLeft(image.node(node), link)) {
                 link.close("the cluster has marked the peer as down");
             }
         }
@@ -51,7 +51,7 @@ final class DepartedNodeDisconnector implements MetadataListener, PeerListener {
 
     /** The metadata tells of no departure when the node was not counted as up. */
     @Override
-    public void interrupted(PeerLink link) {
+    public void onLinkInterrupted(PeerLink link) {
         ClusterNode node = store.cluster().node(link.peer());
         if (node == null || !node.isLive() || node.boot() != link.peerBoot()) {
             link.close("the peer is not an active cluster member");

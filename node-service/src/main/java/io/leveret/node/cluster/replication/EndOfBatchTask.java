@@ -9,23 +9,23 @@ import io.leveret.node.runtime.SerialExecutor;
 final class EndOfBatchTask {
     private final SerialExecutor executor;
     private final Runnable task;
-    private final Runnable run = this::run;
-    private boolean isPlanned;
+    private final Runnable runner = this::run;
+    private boolean isScheduled;
 
     EndOfBatchTask(SerialExecutor executor, Runnable task) {
         this.executor = executor;
         this.task = task;
     }
 
-    void plan() {
-        if (!isPlanned) {
-            isPlanned = true;
-            executor.atEndOfBatch(run);
+    void schedule() {
+        if (!isScheduled) {
+            isScheduled = true;
+            executor.atEndOfBatch(runner);
         }
     }
 
     private void run() {
-        isPlanned = false;
+        isScheduled = false;
         task.run();
     }
 }

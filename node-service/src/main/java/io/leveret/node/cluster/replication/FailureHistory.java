@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class FailureHistory {
     /** With the usual first pause of a second, the longest one is four minutes. */
-    private static final int DOUBLINGS_MAX = 8;
+    private static final int MAX_DOUBLINGS = 8;
     /** Longer than the longest pause, or no fault would ever count as a repeated one. */
-    private static final long FORGOTTEN_AFTER_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long RETENTION_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /**
      * The last fault of a queue's replica.
@@ -21,34 +21,34 @@ final class FailureHistory {
      * @param count the faults so far, none of them more than an hour after the one before
      * @param reason a sentence for clients and operators
      */
-    record ReplicaFailure(int count, String reason, long atNanos, long pauseNanos) {
-        boolean isPauseOver(long nowNanos) {
-            return nowNanos - atNanos >= pauseNanos;
+    record ReplicaFailure(int count, String reason, long failedAtNanos, long backoffNanos) {
+        boolean isBackoffElapsed(long nowNanos) {
+            return nowNanos - failedAtNanos >= backoffNanos;
         }
     }
 
-    private final long firstPauseNanos;
-    private final Map<Long, ReplicaFailure> last = new ConcurrentHashMap<>();
+    private final long initialBackoffNanos;
+    private final Map<Long, ReplicaFailure> lastFailures = new ConcurrentHashMap<>();
 
-    FailureHistory(long firstPauseNanos) {
-        this.firstPauseNanos = firstPauseNanos;
+    FailureHistory(long initialBackoffNanos) {
+        this.initialBackoffNanos = initialBackoffNanos;
     }
 
     /** The replica of the queue with this incarnation has failed. */
-    ReplicaFailure add(long incarnation, String reason, long nowNanos) {
-        last.values().removeIf(each -> nowNanos - each.atNanos >= FORGOTTEN_AFTER_NANOS);
-        ReplicaFailure before = last.get(incarnation);
-        int count = before == null ? 1 : before.count + 1;
-        ReplicaFailure fault =
-                new ReplicaFailure(count, reason, nowNanos, firstPauseNanos << Math.min(count - 1, DOUBLINGS_MAX));
-        last.put(incarnation, fault);
-        return fault;
+    ReplicaFailure recordFailure(long incarnation, String reason, long nowNanos) {
+        lastFailures.values().removeIf(failure -> nowNanos - failure.failedAtNanos >= RETENTION_NANOS);
+        ReplicaFailure previous = lastFailures.get(incarnation);
+        int count = previous == null ? 1 : previous.count + 1;
+        ReplicaFailure failure =
+                new ReplicaFailure(count, reason, nowNanos, initialBackoffNanos << Math.min(count - 1, MAX_DOUBLINGS));
+        lastFailures.put(incarnation, failure);
+        return failure;
     }
 
     /** The last fault, if the pause after it is not over. */
     @Nullable
-    ReplicaFailure pausing(long incarnation, long nowNanos) {
-        ReplicaFailure fault = last.get(incarnation);
-        return fault == null || fault.isPauseOver(nowNanos) ? null : fault;
+    ReplicaFailure failureInBackoff(long incarnation, long nowNanos) {
+        ReplicaFailure failure = lastFailures.get(incarnation);
+        return failure == null || failure.isBackoffElapsed(nowNanos) ? null : failure;
     }
 }

@@ -12,20 +12,20 @@ import java.util.function.Consumer;
 
 /**
  * Logs which mirrors leave their in-sync sets. When a node is cut off, all its queues lose their mirrors at once, so
- * there is one line for each node and second. Owned by one executor. Bound: {@link #NAMES_MAX} names for each node.
+ * there is one line for each node and second. Owned by one executor. Bound: {@link #MAX_NAMES} names for each node.
  */
 final class InSyncShrinkLogger {
-    static final int NAMES_MAX = 10;
-    private static final long COLLECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final int MAX_NAMES = 10;
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final SerialExecutor executor;
     private final Consumer<String> log;
-    private final Map<NodeName, AffectedQueues> nodes = new TreeMap<>();
+    private final Map<NodeName, AffectedQueues> affectedByNode = new TreeMap<>();
 
     /** The queues of one node since the last line. */
     private static final class AffectedQueues {
-        final List<QueueName> first = new ArrayList<>();
-        int queues;
+        final List<QueueName> firstNames = new ArrayList<>();
+        int count;
     }
 
     InSyncShrinkLogger(SerialExecutor executor, Consumer<String> log) {
@@ -35,20 +35,20 @@ final class InSyncShrinkLogger {
 
     /** The removal of this mirror from the in-sync set is being proposed. */
     void add(NodeName node, QueueName queue) {
-        if (nodes.isEmpty()) {
-            executor.schedule(this::write, COLLECT_NANOS);
+        if (affectedByNode.isEmpty()) {
+            executor.schedule(this::flush, LOG_INTERVAL_NANOS);
         }
-        AffectedQueues late = nodes.computeIfAbsent(node, key -> new AffectedQueues());
-        late.queues++;
-        if (late.first.size() < NAMES_MAX) {
-            late.first.add(queue);
+        AffectedQueues affected = affectedByNode.computeIfAbsent(node, key -> new AffectedQueues());
+        affected.count++;
+        if (affected.firstNames.size() < MAX_NAMES) {
+            affected.firstNames.add(queue);
         }
     }
 
-    private void write() {
-        nodes.forEach((node, late) ->
-                log.accept("mirrors on node " + node + " timed out, and are no longer in sync. Queues affected: "
-                        + late.queues + ", " + late.first + (late.queues > late.first.size() ? " and others" : "")));
-        nodes.clear();
+    private void flush() {
+        affectedByNode.forEach((node, affected) -> log.accept("mirrors on node " + node
+                + " timed out, and are no longer in sync. Queues affected: " + affected.count + ", "
+                + affected.firstNames + (affected.count > affected.firstNames.size() ? " and others" : "")));
+        affectedByNode.clear();
     }
 }

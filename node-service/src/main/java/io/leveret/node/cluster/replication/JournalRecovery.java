@@ -32,27 +32,29 @@ final class JournalRecovery implements RecoveryVisitor {
 
     private final Map<Long, RecoveredStream> streams = new HashMap<>();
     /** What is wrong with each damaged stream. */
-    private final Map<Long, String> damaged = new LinkedHashMap<>();
+    private final Map<Long, String> corruptStreams = new LinkedHashMap<>();
 
-    private final Set<Long> withoutCheckpoint = new HashSet<>();
+    private final Set<Long> streamsWithoutCheckpoint = new HashSet<>();
     private final Map<Long, Long> incarnations = new HashMap<>();
 
     /** Ends the recovery. @return the replicas, by stream, which is their generation */
     Map<Long, ReplicaState> finish() {
-        Map<Long, ReplicaState> found = new HashMap<>();
-        streams.forEach((number, stream) -> {
-            IdRangeSet lost = ReplicaRecovery.finish(stream.state);
-            if (!lost.isEmpty()) {
-                damaged(number, lost.size() + " messages are unreadable, from " + lost.first() + " to " + lost.last());
+        Map<Long, ReplicaState> states = new HashMap<>();
+        streams.forEach((streamId, stream) -> {
+            IdRangeSet lostIds = ReplicaRecovery.finish(stream.state);
+            if (!lostIds.isEmpty()) {
+                onCorruption(
+                        streamId,
+                        lostIds.size() + " messages are unreadable, from " + lostIds.first() + " to " + lostIds.last());
             }
-            found.put(number, stream.state);
+            states.put(streamId, stream.state);
         });
-        return found;
+        return states;
     }
 
     /** The damaged replicas, by generation, and what is wrong with them. */
-    Map<Long, String> damaged() {
-        return damaged;
+    Map<Long, String> corruptStreams() {
+        return corruptStreams;
     }
 
     /** The queue of a replica; 0 if the record that tells it is unreadable. */
@@ -60,17 +62,17 @@ final class JournalRecovery implements RecoveryVisitor {
         return incarnations.getOrDefault(generation, 0L);
     }
 
-    private RecoveredStream stream(long number) {
-        return streams.computeIfAbsent(number, each -> new RecoveredStream(new ReplicaState(true), null));
+    private RecoveredStream getOrCreateStream(long streamId) {
+        return streams.computeIfAbsent(streamId, each -> new RecoveredStream(new ReplicaState(true), null));
     }
 
     @Override
-    public void checkpointLost(long stream) {
-        withoutCheckpoint.add(stream);
+    public void onCheckpointLost(long stream) {
+        streamsWithoutCheckpoint.add(stream);
     }
 
     @Override
-    public void checkpoint(long stream, CheckpointReader content) {
+    public void onCheckpoint(long stream, CheckpointReader content) {
         if (content.remaining() == 0) {
             return; // the queue is transient
         }
@@ -80,56 +82,56 @@ final class JournalRecovery implements RecoveryVisitor {
             var restored = new ReplicaCheckpoint.Restored(in);
             streams.put(stream, new RecoveredStream(restored.state(), restored));
         } catch (CodecException | IndexOutOfBoundsException e) {
-            refuseIfUnknown(e);
-            damaged(stream, "corrupt checkpoint: " + e.getMessage());
-            withoutCheckpoint.add(stream);
+            failIfUnknownFormat(e);
+            onCorruption(stream, "corrupt checkpoint: " + e.getMessage());
+            streamsWithoutCheckpoint.add(stream);
         }
     }
 
     @Override
-    public boolean stored(long stream, long position, int type, ByteBuffer meta, int payloadBytes) {
-        boolean isUnsure = withoutCheckpoint.contains(stream);
-        RecoveredStream found = isUnsure ? stream(stream) : streams.get(stream);
-        if (found == null || type == ReplicaDisk.PAGED) {
+    public boolean onStoredRecord(long stream, long position, int type, ByteBuffer metadata, int payloadBytes) {
+        boolean isCheckpointLost = streamsWithoutCheckpoint.contains(stream);
+        RecoveredStream recovered = isCheckpointLost ? getOrCreateStream(stream) : streams.get(stream);
+        if (recovered == null || type == ReplicaDisk.PAGED) {
             return false;
         }
         try {
-            LiveMessage entry = ReplicaRecordCodec.entry(meta);
-            boolean isLive = found.restored != null && found.restored.stored(entry.id(), position);
-            return isLive || (isUnsure && ReplicaRecovery.salvage(found.state, entry, position));
+            LiveMessage entry = ReplicaRecordCodec.decodeEntry(metadata);
+            boolean isLive = recovered.restored != null && recovered.restored.supplyPosition(entry.id(), position);
+            return isLive || (isCheckpointLost && ReplicaRecovery.salvage(recovered.state, entry, position));
         } catch (CodecException e) {
-            refuseIfUnknown(e);
-            damaged(stream, "corrupt record at position " + position + ": " + e.getMessage());
+            failIfUnknownFormat(e);
+            onCorruption(stream, "corrupt record at position " + position + ": " + e.getMessage());
             return false;
         }
     }
 
     @Override
-    public void record(long stream, long position, int type, ByteBuffer payload) {
+    public void onRecord(long stream, long position, int type, ByteBuffer payload) {
         if (type == ReplicaDisk.PAGED) {
             return;
         }
         if (type == ReplicaDisk.BEGIN) {
             incarnations.put(stream, payload.getLong(payload.position()));
-            stream(stream);
+            getOrCreateStream(stream);
             return;
         }
         if (!streams.containsKey(stream)) {
-            damaged(stream, "its first record is missing");
+            onCorruption(stream, "its first record is missing");
         }
-        ReplicaState state = stream(stream).state;
+        ReplicaState state = getOrCreateStream(stream).state;
         ReplicaRecord record;
         try {
             record = ReplicaRecordCodec.decode(payload);
         } catch (CodecException e) {
-            refuseIfUnknown(e);
-            damaged(stream, "corrupt record at position " + position + ": " + e.getMessage());
+            failIfUnknownFormat(e);
+            onCorruption(stream, "corrupt record at position " + position + ": " + e.getMessage());
             return;
         }
         try {
             ReplicaRecovery.apply(state, record, position);
         } catch (CodecException | IllegalStateException e) {
-            damaged(stream, "corrupt record at position " + position + ": " + e.getMessage());
+            onCorruption(stream, "corrupt record at position " + position + ": " + e.getMessage());
             ReplicaRecovery.salvage(state, record, position);
         }
         if (type == ReplicaDisk.CONVERTED) {
@@ -138,24 +140,24 @@ final class JournalRecovery implements RecoveryVisitor {
     }
 
     /** The checksum of the record has fitted. A repair would lose what another release has written. */
-    private static void refuseIfUnknown(RuntimeException failure) {
+    private static void failIfUnknownFormat(RuntimeException failure) {
         try {
-            FormatVersionCheck.refuseIfUnknown("the journal", failure);
+            FormatVersionCheck.throwIfUnknownFormat("the journal", failure);
         } catch (UnknownFormatException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     @Override
-    public void dropped(long stream) {
+    public void onDropped(long stream) {
         streams.remove(stream);
         incarnations.remove(stream);
-        damaged.remove(stream);
-        withoutCheckpoint.remove(stream);
+        corruptStreams.remove(stream);
+        streamsWithoutCheckpoint.remove(stream);
     }
 
     @Override
-    public void damaged(long stream, String why) {
-        damaged.putIfAbsent(stream, why);
+    public void onCorruption(long stream, String reason) {
+        corruptStreams.putIfAbsent(stream, reason);
     }
 }

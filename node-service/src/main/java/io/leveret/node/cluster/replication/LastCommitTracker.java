@@ -5,35 +5,35 @@ import java.time.Duration;
 
 /** Notes when a leader committed last. It looks at each tick, so that a commit need not read the clock. Pure. */
 final class LastCommitTracker {
-    private MessageId committed = MessageId.ZERO;
+    private MessageId lastCommitted = MessageId.ZERO;
     private long committedAtNanos;
     private long idleAtNanos;
-    private boolean wasWaiting;
+    private boolean hadUncommitted;
 
     LastCommitTracker(long nowNanos) {
         committedAtNanos = nowNanos;
         idleAtNanos = nowNanos;
     }
 
-    /** @param isWaiting whether there are events that are not committed */
-    void look(long nowNanos, MessageId committedNow, boolean isWaiting) {
-        if (!committedNow.equals(committed)) {
-            committed = committedNow;
+    /** @param hasUncommitted whether there are events that are not committed */
+    void sample(long nowNanos, MessageId currentCommitted, boolean hasUncommitted) {
+        if (!currentCommitted.equals(lastCommitted)) {
+            lastCommitted = currentCommitted;
             committedAtNanos = nowNanos;
         }
         // An idle leader looks rarely, so the time before this look does not count.
-        if (!isWaiting || !wasWaiting) {
+        if (!hasUncommitted || !hadUncommitted) {
             idleAtNanos = nowNanos;
         }
-        wasWaiting = isWaiting;
+        hadUncommitted = hasUncommitted;
     }
 
-    Duration sinceCommit(long nowNanos) {
+    Duration timeSinceCommit(long nowNanos) {
         return Duration.ofNanos(nowNanos - committedAtNanos);
     }
 
     /** For how long events have waited without any commit. */
-    Duration stall(long nowNanos) {
+    Duration stallTime(long nowNanos) {
         return Duration.ofNanos(Math.min(nowNanos - committedAtNanos, nowNanos - idleAtNanos));
     }
 }

@@ -23,35 +23,35 @@ public final class LeaderDriver {
     private final QueueLeader queue;
     private final QueueCopyHandler.MessageReader reader;
     private final PlannedMove plannedMove;
-    private final BooleanSupplier areDeliveriesEnded;
+    private final BooleanSupplier isDeliveryStopped;
 
     /** Null until a replication link calls. */
-    private @Nullable QueueCopyHandler copies;
+    private @Nullable QueueCopyHandler copyHandler;
 
     private QueueMode mode;
     private boolean isPaused;
 
-    /** @param areDeliveriesEnded whether the node stops and has recorded what was delivered; call {@link #serve} then */
+    /** @param isDeliveryStopped whether the node stops and has recorded what was delivered; call {@link #updateServingState} then */
     public LeaderDriver(
             LeaderCore core,
             QueueLeader queue,
             QueueCopyHandler.MessageReader reader,
             QueueMode mode,
-            PlannedMove.Timeouts moveTimes,
-            BooleanSupplier areDeliveriesEnded) {
+            PlannedMove.Timeouts moveTimeouts,
+            BooleanSupplier isDeliveryStopped) {
         this.core = core;
         this.queue = queue;
         this.reader = reader;
         this.mode = mode;
-        this.areDeliveriesEnded = areDeliveriesEnded;
-        this.plannedMove = new PlannedMove(core, queue, this::serve, moveTimes);
+        this.isDeliveryStopped = isDeliveryStopped;
+        this.plannedMove = new PlannedMove(core, queue, this::updateServingState, moveTimeouts);
     }
 
-    /** @param isPausedNow as for {@link #pause} */
-    public void start(boolean isPausedNow) {
+    /** @param paused as for {@link #setPaused} */
+    public void start(boolean paused) {
         core.start();
         queue.start();
-        pause(isPausedNow);
+        setPaused(paused);
     }
 
     public PlannedMove plannedMove() {
@@ -63,23 +63,23 @@ public final class LeaderDriver {
     }
 
     /** The role of the vhost may have changed. */
-    public void configure(QueueMode next) {
-        if (mode != next) {
-            mode = next;
-            serve();
+    public void configure(QueueMode newMode) {
+        if (mode != newMode) {
+            mode = newMode;
+            updateServingState();
         }
     }
 
     /** The node has no majority, or has it again. */
-    public void pause(boolean isPausedNow) {
-        isPaused = isPausedNow;
-        serve();
+    public void setPaused(boolean paused) {
+        isPaused = paused;
+        updateServingState();
     }
 
     /** Stops or resumes publishes and deliveries. */
-    public void serve() {
-        core.refusePublishes(isPaused || !plannedMove.mayPublish());
-        if (isPaused || mode != QueueMode.SERVING || !plannedMove.mayDeliver() || areDeliveriesEnded.getAsBoolean()) {
+    public void updateServingState() {
+        core.setRefusingPublishes(isPaused || !plannedMove.mayPublish());
+        if (isPaused || mode != QueueMode.SERVING || !plannedMove.mayDeliver() || isDeliveryStopped.getAsBoolean()) {
             queue.pause();
         } else {
             queue.resume();
@@ -87,42 +87,43 @@ public final class LeaderDriver {
     }
 
     /** A nack from a passive queue would drop the dead letters of a queue that has learnt of a promotion first. */
-    public void received(OriginMessage.ToLeader message) {
+    public void onOriginMessage(OriginMessage.ToLeader message) {
         if (mode == QueueMode.PASSIVE) {
             core.refuse(message);
         } else {
-            core.received(message);
+            core.onMessage(message);
         }
     }
 
-    /** See {@link QueueCopyHandler#call}. */
-    public void copy(QueueCopyRequest call, AtomicLong budget, long nowNanos, Consumer<QueueCopyResponse> then) {
-        if (copies == null) {
-            copies = new QueueCopyHandler(core, queue, reader, this::mode);
+    /** See {@link QueueCopyHandler#handle}. */
+    public void handleCopyRequest(
+            QueueCopyRequest request, AtomicLong budget, long nowNanos, Consumer<QueueCopyResponse> callback) {
+        if (copyHandler == null) {
+            copyHandler = new QueueCopyHandler(core, queue, reader, this::mode);
         }
-        copies.call(call, budget, nowNanos, then);
+        copyHandler.handle(request, budget, nowNanos, callback);
     }
 
     /** Commits, and answers what waited for that. */
     public void endOfBatch() {
         core.advance();
-        queue.committed(core.durable(), core.state().end());
-        if (copies != null) {
-            copies.endOfBatch();
+        queue.onCommitted(core.durable(), core.state().end());
+        if (copyHandler != null) {
+            copyHandler.endOfBatch();
         }
     }
 
     public void tick(long nowNanos) {
         core.tick(nowNanos);
-        if (copies != null) {
-            copies.tick(nowNanos);
+        if (copyHandler != null) {
+            copyHandler.tick(nowNanos);
         }
     }
 
     /** The leadership is over. */
-    public void end() {
-        if (copies != null) {
-            copies.end();
+    public void close() {
+        if (copyHandler != null) {
+            copyHandler.close();
         }
         queue.close();
     }

@@ -19,14 +19,14 @@ final class LeaderProposals implements MetadataProposals {
 
     @Override
     public void proposeOpen(long epoch) {
-        context.proposals.open(incarnation, epoch);
+        context.proposalBatcher.open(incarnation, epoch);
     }
 
     @Override
     public void proposeJoin(MirrorSession session, long epoch, long version) {
-        NodeName node = context.numbers().name(session.node());
+        NodeName node = context.nodeNumbers().name(session.node());
         if (node != null) {
-            context.proposals.join(new ClusterCommand.Join.Step(
+            context.proposalBatcher.join(new ClusterCommand.Join.Step(
                     incarnation,
                     node,
                     epoch,
@@ -38,25 +38,25 @@ final class LeaderProposals implements MetadataProposals {
 
     @Override
     public void proposeShrink(int node, long epoch) {
-        NodeName name = context.numbers().name(node);
+        NodeName name = context.nodeNumbers().name(node);
         if (name != null) {
-            context.proposals.shrink(incarnation, name, epoch);
+            context.proposalBatcher.shrink(incarnation, name, epoch);
         }
     }
 
     @Override
     public void proposeMove(int node, long epoch, long version) {
-        NodeName name = context.numbers().name(node);
+        NodeName name = context.nodeNumbers().name(node);
         if (name != null) {
-            context.proposals.move(incarnation, name, epoch, version);
+            context.proposalBatcher.move(incarnation, name, epoch, version);
         }
     }
 
     @Override
     public void proposeMergeDone(int node, long epoch, long version) {
-        NodeName name = context.numbers().name(node);
+        NodeName name = context.nodeNumbers().name(node);
         if (name != null) {
-            context.proposals.mergeDone(incarnation, name, epoch, version);
+            context.proposalBatcher.mergeDone(incarnation, name, epoch, version);
         }
     }
 }

@@ -15,31 +15,33 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts, for all leaders that this node has had, evictions and the messages that left or came back in an unusual way. Any thread. */
 public final class LeaderTotals {
-    private final List<LongAdder> deadLettered = byReason();
-    private final List<LongAdder> dropped = byReason();
-    private final LongAdder confirmed = new LongAdder();
+    private final List<LongAdder> deadLettered = newCountersByReason();
+    private final List<LongAdder> dropped = newCountersByReason();
+    private final LongAdder deadLettersConfirmed = new LongAdder();
     private final LongAdder merged = new LongAdder();
     private final Map<NodeName, Long> evictions = new ConcurrentHashMap<>();
 
     LeaderTotals() {}
 
-    private static List<LongAdder> byReason() {
-        return Stream.of(QueueEvent.Reason.values()).map(why -> new LongAdder()).toList();
+    private static List<LongAdder> newCountersByReason() {
+        return Stream.of(QueueEvent.Reason.values())
+                .map(reason -> new LongAdder())
+                .toList();
     }
 
     /** Messages that went to a dead-letter exchange. */
-    public long deadLettered(QueueEvent.Reason why) {
-        return deadLettered.get(why.ordinal()).sum();
+    public long deadLettered(QueueEvent.Reason reason) {
+        return deadLettered.get(reason.ordinal()).sum();
     }
 
     /** Messages that were removed from queues without a dead-letter exchange. */
-    public long dropped(QueueEvent.Reason why) {
-        return dropped.get(why.ordinal()).sum();
+    public long dropped(QueueEvent.Reason reason) {
+        return dropped.get(reason.ordinal()).sum();
     }
 
     /** Dead letters that all their targets have committed. */
     public long deadLettersConfirmed() {
-        return confirmed.sum();
+        return deadLettersConfirmed.sum();
     }
 
     /** Messages that came back from abandoned replicas. */
@@ -52,40 +54,41 @@ public final class LeaderTotals {
         return evictions.getOrDefault(node, 0L);
     }
 
-    void countEviction(NodeName node) {
+    void recordEviction(NodeName node) {
         evictions.merge(node, 1L, Long::sum);
     }
 
-    void countMerged() {
+    void recordMerged() {
         merged.increment();
     }
 
     /** A sink that counts what it passes on to this one. */
-    DeadLetterSink counting(DeadLetterSink sink) {
+    DeadLetterSink withCounters(DeadLetterSink sink) {
         return new DeadLetterSink() {
             @Override
-            public void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason why, Runnable committed) {
-                deadLettered.get(why.ordinal()).increment();
-                sink.deadLetter(id, message, why, () -> {
-                    confirmed.increment();
-                    committed.run();
+            public void deadLetter(
+                    @Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted) {
+                deadLettered.get(reason.ordinal()).increment();
+                sink.deadLetter(id, message, reason, () -> {
+                    deadLettersConfirmed.increment();
+                    onCommitted.run();
                 });
             }
 
             @Override
-            public void dropped(QueueEvent.Reason why) {
-                dropped.get(why.ordinal()).increment();
-                sink.dropped(why);
+            public void onDropped(QueueEvent.Reason reason) {
+                dropped.get(reason.ordinal()).increment();
+                sink.onDropped(reason);
             }
 
             @Override
-            public void onRefusedDropped() {
-                sink.onRefusedDropped();
+            public void onRefusedPublishDropped() {
+                sink.onRefusedPublishDropped();
             }
 
             @Override
-            public void settled(IdRangeSet deadLetters, MessageId floor) {
-                sink.settled(deadLetters, floor);
+            public void onSettled(IdRangeSet deadLetters, MessageId floor) {
+                sink.onSettled(deadLetters, floor);
             }
 
             @Override

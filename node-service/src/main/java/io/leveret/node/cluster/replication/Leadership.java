@@ -63,81 +63,83 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private final ReplicaDisk disk;
     private final LeaderCore core;
     private final QueueLeader queue;
-    private final RecentMessages arrivals;
-    private final RestoreHandler restores;
+    private final RecentMessages recentMessages;
+    private final RestoreHandler restoreHandler;
     private final MirrorWindows windows;
     private final MirrorStreams streams;
-    private final BackfillReader backfill;
-    private final LeaderDriver served;
-    private final AdmissionQueue admission;
+    private final BackfillReader backfillReader;
+    private final LeaderDriver driver;
+    private final AdmissionQueue admissionQueue;
     private final QueueDeleter deleter;
     private final AutoDelete autoDelete;
-    private final CorruptBodyRepairer lost;
-    private final LastCommitTracker commits;
+    private final CorruptBodyRepairer bodyRepairer;
+    private final LastCommitTracker commitTracker;
 
     /** How fast mirrors are synchronised, by node number. Only {@link #status} uses it. */
-    private final Map<Integer, SyncRateMeter> paces = new HashMap<>();
+    private final Map<Integer, SyncRateMeter> syncRates = new HashMap<>();
 
-    private final CoalescingTimer.Task lateFlush;
+    private final CoalescingTimer.Task delayedFlush;
     private final CoalescingTimer.Task lagCheck;
 
     /** Whether this batch has an event that a client may wait for. Nobody waits for an ack, except in a transaction. */
-    private boolean isUrgent;
+    private boolean needsImmediateFlush;
 
     private @Nullable ConfirmTrace trace;
 
-    private boolean isEnded;
+    private boolean isClosed;
     private boolean isConsumerLost;
 
     Leadership(ReplicaComponents replica, ReplicaSet placement, QueuePolicy policy) {
         this.replica = replica;
         this.context = replica.context();
         this.disk = replica.disk();
-        this.windows = new MirrorWindows(context.unanswered);
+        this.windows = new MirrorWindows(context.peerBacklog);
         this.streams = new MirrorStreams(replica, windows);
-        this.backfill = new BackfillReader(replica);
+        this.backfillReader = new BackfillReader(replica);
         ReplicaState state = replica.state();
-        MessageId inherited = state.end();
-        IdRangeSet beforeStop = context.deliveredAtStop.take(replica.generation(), placement);
+        MessageId inheritedEnd = state.end();
+        IdRangeSet deliveredBeforeRestart = context.deliveredIdsFile.takeDelivered(replica.generation(), placement);
         this.core = new LeaderCore(
                 state, placement, policy.replication(), this, new LeaderProposals(replica.incarnation(), context));
-        core.copiedWhile(
+        core.setReplicatedCheck(
                 () -> context.store.image().replication(replica.name().vhost()).isPaired());
-        this.commits = new LastCommitTracker(context.clock.nanoTime());
-        DeadLetterSink sink = context.deadLetters()
-                .sinkOf(
+        this.commitTracker = new LastCommitTracker(context.clock.nanoTime());
+        DeadLetterSink sink = context.deadLetterSinkFactory()
+                .create(
                         replica.name(),
                         new DeadLetterSource(replica.incarnation(), placement.epoch()),
                         replica.executor());
-        this.arrivals = new RecentMessages(core, replica.executor());
+        this.recentMessages = new RecentMessages(core, replica.executor());
         this.queue = new QueueLeader(
                 new QueueLeader.Dependencies(
                         replica.executor(),
                         context.clock,
                         state.queue(),
-                        arrivals,
-                        (requests, then) -> disk.read(
-                                requests, messages -> replica.executor().run(() -> then.completed(messages))),
+                        recentMessages,
+                        (requests, callback) -> disk.read(
+                                requests, messages -> replica.executor().run(() -> callback.onRead(messages))),
                         context.deliveryMemory(),
                         // A delayed message leaves as a dead letter does, but is none.
-                        policy.queue().isForDelays() ? sink : context.totals.counting(sink),
-                        inherited,
-                        beforeStop == null ? Handover.of(state, placement).delivered() : beforeStop,
+                        policy.queue().isDelayQueue() ? sink : context.totals.withCounters(sink),
+                        inheritedEnd,
+                        deliveredBeforeRestart == null
+                                ? Handover.of(state, placement).delivered()
+                                : deliveredBeforeRestart,
                         this),
                 policy.queue());
-        this.restores = new RestoreHandler(core, queue, policy.queue());
-        this.lost = new CorruptBodyRepairer(replica, core, this);
-        this.served = new LeaderDriver(
+        this.restoreHandler = new RestoreHandler(core, queue, policy.queue());
+        this.bodyRepairer = new CorruptBodyRepairer(replica, core, this);
+        this.driver = new LeaderDriver(
                 core,
                 queue,
-                (wanted, read) ->
-                        disk.readCopies(wanted, found -> replica.executor().run(() -> read.accept(found))),
+                (entries, onRead) -> disk.readCopies(
+                        entries, readCopies -> replica.executor().run(() -> onRead.accept(readCopies))),
                 policy.mode(),
-                PlannedMove.USUAL,
-                () -> context.deliveredAtStop.isNoted(replica.generation()));
-        Runnable planBatchEnd = () -> replica.batchEnd().plan();
-        this.admission =
-                new AdmissionQueue(replica, core, served::received, () -> queue().throttlePublishes(planBatchEnd));
+                PlannedMove.DEFAULT_TIMEOUTS,
+                () -> context.deliveredIdsFile.isRecorded(replica.generation()));
+        Runnable scheduleEndOfBatch = () -> replica.endOfBatchTask().schedule();
+        this.admissionQueue = new AdmissionQueue(
+                replica, core, driver::onOriginMessage, () -> queue().throttlePublishes(scheduleEndOfBatch));
         this.deleter = new QueueDeleter(replica, queue, placement.epoch());
         // Only the first epoch of a queue is open before its leader has started.
         this.autoDelete = new AutoDelete(
@@ -146,24 +148,25 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 context.settings.autoDeleteGraceNanos(),
                 placement.isOpened(),
                 deleter);
-        this.lateFlush = disk.loop().soon().task(replica.executor().contained(this::flushLate));
-        this.lagCheck = disk.loop().lagChecks().task(replica.executor().contained(this::checkLag));
+        this.delayedFlush =
+                disk.loop().shortDelay().newTask(replica.executor().withErrorHandling(this::runDelayedFlush));
+        this.lagCheck = disk.loop().lagCheckTimer().newTask(replica.executor().withErrorHandling(this::checkLag));
     }
 
     void start() {
         if (context.eviction != null) {
-            core.evictBy(context.eviction);
+            core.enableEviction(context.eviction);
         }
-        restores.start();
-        served.start(context.isPaused());
+        restoreHandler.start();
+        driver.start(context.isPaused());
     }
 
     public long epoch() {
         return core.epoch();
     }
 
-    RecentMessages arrivals() {
-        return arrivals;
+    RecentMessages recentMessages() {
+        return recentMessages;
     }
 
     /** The queue for its consumers. */
@@ -178,102 +181,106 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     /** Policy, arguments or configuration changed. */
     void configure(QueuePolicy policy) {
         core.configure(policy.replication());
-        restores.configure(policy.queue());
-        served.configure(policy.mode());
+        restoreHandler.configure(policy.queue());
+        driver.configure(policy.mode());
         autoDelete.configure(policy.mode());
     }
 
-    void received(OriginMessage.ToLeader message) {
-        admission.add(message);
+    void onOriginMessage(OriginMessage.ToLeader message) {
+        admissionQueue.add(message);
     }
 
-    AdmissionQueue admission() {
-        return admission;
+    AdmissionQueue admissionQueue() {
+        return admissionQueue;
     }
 
-    void restore(RestorePage page, CompletableFuture<RestorePage.Progress> answer) {
-        if (served.mode() == QueueMode.SERVING) {
-            restores.put(page, answer);
-            replica.batchEnd().plan();
+    void restore(RestorePage page, CompletableFuture<RestorePage.Progress> future) {
+        if (driver.mode() == QueueMode.SERVING) {
+            restoreHandler.put(page, future);
+            replica.endOfBatchTask().schedule();
         } else {
-            answer.completeExceptionally(new QueueUnavailableException(
-                    VhostReplicationState.refusal(replica.name().vhost())));
+            future.completeExceptionally(new QueueUnavailableException(
+                    VhostReplicationState.passiveMessage(replica.name().vhost())));
         }
     }
 
-    /** See {@link LeaderDriver#copy}. */
-    void copy(QueueCopyRequest call, AtomicLong budget, Consumer<QueueCopyResponse> then) {
-        if (call instanceof QueueCopyRequest.SetConsumerStatus mark) {
-            autoDelete.consumedThere(mark.isConsumed() && replica.isAutoDelete());
+    /** See {@link LeaderDriver#handleCopyRequest}. */
+    void handleCopyRequest(QueueCopyRequest request, AtomicLong budget, Consumer<QueueCopyResponse> callback) {
+        if (request instanceof QueueCopyRequest.SetConsumerStatus statusUpdate) {
+            autoDelete.setInUseRemotely(statusUpdate.isInUse() && replica.isAutoDelete());
         }
-        if (call instanceof QueueCopyRequest.SetConsumerStatus || call instanceof QueueCopyRequest.GetConsumerStatus) {
-            then.accept(new QueueCopyResponse.ConsumerStatus(autoDelete.isConsumed()));
+        if (request instanceof QueueCopyRequest.SetConsumerStatus
+                || request instanceof QueueCopyRequest.GetConsumerStatus) {
+            callback.accept(new QueueCopyResponse.ConsumerStatus(autoDelete.isInUse()));
             return;
         }
-        served.copy(call, budget, context.clock.nanoTime(), then);
-        if (call instanceof QueueCopyRequest.Put) {
-            replica.batchEnd().plan();
+        driver.handleCopyRequest(request, budget, context.clock.nanoTime(), callback);
+        if (request instanceof QueueCopyRequest.Put) {
+            replica.endOfBatchTask().schedule();
         }
     }
 
     /** Answers a {@link QueueCopyRequest.Checksum}, on any thread. */
-    void checksums(IdRangeSet ids, Executor worker, Consumer<QueueCopyResponse> then) {
-        ChecksumPage page = ChecksumPage.choose(core, ids);
+    void computeChecksums(IdRangeSet ids, Executor worker, Consumer<QueueCopyResponse> callback) {
+        ChecksumPage page = ChecksumPage.select(core, ids);
         if (page == null) {
-            then.accept(new QueueCopyResponse.Refused("its leader is changing"));
+            callback.accept(new QueueCopyResponse.Refused("its leader is changing"));
             return;
         }
         disk.readCopies(
-                page.wanted(),
-                read -> replica.executor().run(() -> {
-                    if (isEnded || !page.isRead(read, core.state().queue().live())) {
-                        then.accept(new QueueCopyResponse.Refused(
-                                isEnded ? "its leader is changing" : "a message cannot be read from disk"));
+                page.messages(),
+                copies -> replica.executor().run(() -> {
+                    if (isClosed
+                            || !page.isFullyRead(copies, core.state().queue().live())) {
+                        callback.accept(new QueueCopyResponse.Refused(
+                                isClosed ? "its leader is changing" : "a message cannot be read from disk"));
                         return;
                     }
                     try {
-                        worker.execute(() -> then.accept(page.answer(replica.incarnation(), read)));
+                        worker.execute(() -> callback.accept(page.toResponse(replica.incarnation(), copies)));
                     } catch (RejectedExecutionException e) {
-                        then.accept(new QueueCopyResponse.Refused("its node is busy with other verifications"));
+                        callback.accept(new QueueCopyResponse.Refused("its node is busy with other verifications"));
                     }
                 }));
     }
 
     /** Called at the end of each batch: commits, answers origins, and sends the events of the batch to the mirrors. */
     void endOfBatch() {
-        admission.endOfBatch();
-        served.endOfBatch();
+        admissionQueue.endOfBatch();
+        driver.endOfBatch();
         if (trace != null) {
-            trace.look();
+            trace.checkProgress();
         }
-        restores.endOfBatch();
-        if (isUrgent) {
-            isUrgent = false;
+        restoreHandler.endOfBatch();
+        if (needsImmediateFlush) {
+            needsImmediateFlush = false;
             streams.flush(core);
         }
-        for (MirrorSession each : windows.full(core)) {
+        for (MirrorSession session : windows.pollFullSessions(core)) {
             LOG.debug(
-                    "queue {}: the mirror on node {} has too many unacknowledged events", replica.name(), each.node());
-            core.endSession(each);
+                    "queue {}: the mirror on node {} has too many unacknowledged events",
+                    replica.name(),
+                    session.node());
+            core.endSession(session);
         }
-        planLagCheck();
+        scheduleLagCheck();
     }
 
-    private void planLagCheck() {
-        if (core.mayLag()) {
-            lagCheck.plan();
+    private void scheduleLagCheck() {
+        if (core.needsLagCheck()) {
+            lagCheck.schedule();
         }
     }
 
     private void checkLag() {
-        if (!isEnded) {
+        if (!isClosed) {
             core.checkLag();
-            planLagCheck();
+            scheduleLagCheck();
         }
     }
 
-    private void flushLate() {
-        if (!isEnded) {
+    private void runDelayedFlush() {
+        if (!isClosed) {
             streams.flushAll(core);
         }
     }
@@ -285,25 +292,25 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     void tick(long nowNanos) {
-        served.tick(nowNanos);
-        admission.tick(nowNanos);
-        watchCommits(nowNanos);
+        driver.tick(nowNanos);
+        admissionQueue.tick(nowNanos);
+        sampleCommits(nowNanos);
     }
 
     /** Whether no time-out runs. */
     boolean isIdle() {
-        return core.isIdle() && admission.isEmpty() && !plannedMove().isUnderWay();
+        return core.isIdle() && admissionQueue.isEmpty() && !plannedMove().isInProgress();
     }
 
-    private void watchCommits(long nowNanos) {
-        commits.look(nowNanos, core.committed(), core.state().tailEvents() > 0);
+    private void sampleCommits(long nowNanos) {
+        commitTracker.sample(nowNanos, core.committed(), core.state().tailSize() > 0);
     }
 
     /** The link to another replica has ended. */
-    void disconnected(int node) {
+    void onDisconnected(int node) {
         streams.flush(core); // what waits must not count for the next session
-        windows.forget(node);
-        core.disconnected(node);
+        windows.remove(node);
+        core.onDisconnected(node);
     }
 
     /** Follows the next message. Who asks while a trace runs gets the same one. */
@@ -311,118 +318,125 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         if (trace != null) {
             return trace.result();
         }
-        ConfirmTrace begun = new ConfirmTrace(core, context);
-        Cancellable limit = replica.executor().schedule(begun::end, ConfirmTrace.NANOS_MAX);
-        trace = begun;
-        return begun.result().whenComplete((result, failure) -> {
-            limit.cancel();
+        ConfirmTrace newTrace = new ConfirmTrace(core, context);
+        Cancellable timeout = replica.executor().schedule(newTrace::finish, ConfirmTrace.TIMEOUT_NANOS);
+        trace = newTrace;
+        return newTrace.result().whenComplete((result, failure) -> {
+            timeout.cancel();
             trace = null;
         });
     }
 
     ReplicationStatus status() {
         List<ReplicationStatus.Mirror> mirrors = new ArrayList<>();
-        for (MirrorSession each : core.sessions()) {
-            NodeName node = context.numbers().name(each.node());
+        for (MirrorSession session : core.sessions()) {
+            NodeName node = context.nodeNumbers().name(session.node());
             if (node != null) {
-                mirrors.add(mirror(each, node));
+                mirrors.add(mirrorStatus(session, node));
             }
         }
         ReplicaState state = replica.state();
         long now = context.clock.nanoTime();
-        watchCommits(now);
+        sampleCommits(now);
         QueuePlacement placement = context.store.cluster().placement(replica.incarnation());
         return new ReplicationStatus(
                 context.store.localNode(),
                 core.epoch(),
                 state.queue().live().count(),
-                placement == null || placement.abandoned().isEmpty() ? 0 : state.gaps(),
-                state.tailEvents(),
-                commits.sinceCommit(now),
-                commits.stall(now),
+                placement == null || placement.abandoned().isEmpty() ? 0 : state.missingCount(),
+                state.tailSize(),
+                commitTracker.timeSinceCommit(now),
+                commitTracker.stallTime(now),
                 mirrors);
     }
 
-    private ReplicationStatus.Mirror mirror(MirrorSession session, NodeName node) {
-        long missing = session.missingCount();
+    private ReplicationStatus.Mirror mirrorStatus(MirrorSession session, NodeName node) {
+        long missingCount = session.missingCount();
         LiveMessages live = replica.state().queue().live();
-        long bodyBytes = live.bytes() / Math.max(1, live.count());
-        long events = session.unansweredEvents(replica.state().end());
-        long bytes = windows.unansweredBytes(session);
+        long averageBodyBytes = live.bytes() / Math.max(1, live.count());
+        long events = session.unackedEvents(replica.state().end());
+        long bytes = windows.unackedBytes(session);
         if (!session.isSynchronising) {
-            paces.remove(session.node());
-            return new ReplicationStatus.Mirror(node, missing, false, missing * bodyBytes, 0, events, bytes);
+            syncRates.remove(session.node());
+            return new ReplicationStatus.Mirror(
+                    node, missingCount, false, missingCount * averageBodyBytes, 0, events, bytes);
         }
-        SyncRateMeter pace = paces.computeIfAbsent(session.node(), key -> new SyncRateMeter());
-        long perSecond = pace.look(context.clock.nanoTime(), missing);
+        SyncRateMeter rateMeter = syncRates.computeIfAbsent(session.node(), key -> new SyncRateMeter());
+        long messagesPerSecond = rateMeter.sample(context.clock.nanoTime(), missingCount);
         return new ReplicationStatus.Mirror(
-                node, missing, true, missing * bodyBytes, perSecond * bodyBytes, events, bytes);
+                node,
+                missingCount,
+                true,
+                missingCount * averageBodyBytes,
+                messagesPerSecond * averageBodyBytes,
+                events,
+                bytes);
     }
 
     /** The node has no majority, or has it again. */
-    void pause(boolean isPausedNow) {
-        served.pause(isPausedNow);
+    void setPaused(boolean paused) {
+        driver.setPaused(paused);
     }
 
     /** See {@link DeliveredIdsFile}. */
-    void endDeliveries() {
-        context.deliveredAtStop.note(replica.generation(), epoch(), queue.delivered());
-        served.serve();
+    void stopDeliveries() {
+        context.deliveredIdsFile.recordDelivered(replica.generation(), epoch(), queue.deliveredIds());
+        driver.updateServingState();
     }
 
     PlannedMove plannedMove() {
-        return served.plannedMove();
+        return driver.plannedMove();
     }
 
     /** The mirror on that node is broken. This leader is in service, so an empty replica may take its place. */
     void rebuildMirror(NodeName node, long generation) {
-        ReplicaSet placement = replica.peers().latest();
+        ReplicaSet placement = replica.peers().placement();
         if (placement == null || !placement.isOpened()) {
             return;
         }
-        ReplicaSet.Replica mirror = placement.replica(context.numbers().number(node));
+        ReplicaSet.Replica mirror = placement.replica(context.nodeNumbers().number(node));
         if (mirror != null && mirror.generation() == generation && !mirror.isAbandoned()) {
-            context.proposals.rebuild(replica.incarnation(), node, core.epoch(), generation);
+            context.proposalBatcher.rebuild(replica.incarnation(), node, core.epoch(), generation);
         }
     }
 
     /** The search for messages that the disk has lost. */
-    CorruptBodyRepairer lost() {
-        return lost;
+    CorruptBodyRepairer bodyRepairer() {
+        return bodyRepairer;
     }
 
-    void end() {
-        isEnded = true;
-        admission.close();
+    void close() {
+        isClosed = true;
+        admissionQueue.close();
         if (trace != null) {
-            trace.end();
+            trace.finish();
         }
         autoDelete.cancel();
         deleter.close();
-        restores.end();
-        lost.close();
+        restoreHandler.close();
+        bodyRepairer.close();
         windows.close();
-        served.end();
-        backfill.close();
+        driver.close();
+        backfillReader.close();
     }
 
     /** The replica is out of service, and no other can lead: consumers are told. */
-    void endWithoutSuccessor() {
-        admission.close(); // first, because the broken queue may throw, and the windows are shared
-        queue.end(Subscriber.CancelReason.QUEUE_UNAVAILABLE);
-        end();
+    void closeWithoutSuccessor() {
+        admissionQueue.close(); // first, because the broken queue may throw, and the windows are shared
+        queue.cancelAndClose(Subscriber.CancelReason.QUEUE_UNAVAILABLE);
+        close();
     }
 
     /** Whether this leader has proposed to delete the unused queue, or is about to. */
-    public boolean isEnding() {
-        return deleter.isDeleting() || autoDelete.isDeciding();
+    public boolean isDeletionPending() {
+        return deleter.isDeleting() || autoDelete.isDecisionPending();
     }
 
     /**
      * Closes a consumer whose link ended. If its node lives, the consumer soon comes back over the next link, so an
      * auto-delete queue waits for it.
      */
-    public void closeLost(LeaderSubscription consumer) {
+    public void closeLostConsumer(LeaderSubscription consumer) {
         autoDelete.onConsumerLost();
         isConsumerLost = true;
         consumer.close();
@@ -440,14 +454,14 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     @Override
-    public void lastConsumerLeft() {
+    public void onLastConsumerLeft() {
         if (replica.isAutoDelete()) {
-            autoDelete.lastConsumerLeft(isConsumerLost);
+            autoDelete.onLastConsumerLeft(isConsumerLost);
         }
     }
 
     @Override
-    public void expired() {
+    public void onExpired() {
         deleter.onExpired();
     }
 
@@ -459,8 +473,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     @Override
-    public void released(LiveMessage entry) {
-        disk.released(entry);
+    public void onReleased(LiveMessage entry) {
+        disk.onReleased(entry);
     }
 
     @Override
@@ -471,52 +485,52 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 || message instanceof ReplicaMessage.CutBegin
                 || message instanceof ReplicaMessage.Survey;
         if (isNewSession) {
-            windows.forget(node);
+            windows.remove(node);
         }
         replica.links().send(node, message);
     }
 
     @Override
-    public void stream(ReplicaRecord.Event event, List<MirrorSession> sessions) {
+    public void sendEvent(ReplicaRecord.Event event, List<MirrorSession> sessions) {
         // A mirror that comes back may lack more than it can get at once: the rest need not be encoded.
         if (sessions.size() != 1 || !windows.isFull(sessions.get(0))) {
-            streams.add(event, disk.head(event), sessions, core);
+            streams.add(event, disk.encodedHead(event), sessions, core);
         }
         if (isAck(event)) {
-            lateFlush.plan();
+            delayedFlush.schedule();
         } else {
-            isUrgent = true;
+            needsImmediateFlush = true;
         }
-        replica.batchEnd().plan();
+        replica.endOfBatchTask().schedule();
     }
 
     @Override
-    public void committed(List<MirrorSession> sessions) {
-        streams.committed(sessions);
-        lateFlush.plan();
+    public void onCommitted(List<MirrorSession> sessions) {
+        streams.onCommitted(sessions);
+        delayedFlush.schedule();
     }
 
     @Override
     public long backlogNanos(int node) {
         // A mirror that hangs must leave before the publishes that wait for it are nacked.
-        return Math.min(context.unanswered.backlogNanos(node), context.settings.publishDeadlineNanos() * 3 / 4);
+        return Math.min(context.peerBacklog.backlogNanos(node), context.settings.publishDeadlineNanos() * 3 / 4);
     }
 
     @Override
-    public void readForBackfill(MirrorSession session, List<LiveMessage> wanted) {
-        backfill.read(core, session, wanted);
+    public void readForBackfill(MirrorSession session, List<LiveMessage> entries) {
+        backfillReader.read(core, session, entries);
     }
 
     @Override
-    public @Nullable MessageId accept(Message message, @Nullable PublishId origin, long floor, boolean isResent) {
+    public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
 
-        if (admission.isShedding()) {
+        if (admissionQueue.isShedding()) {
             return null;
         }
-        restores.publishing();
-        MessageId id = queue.publish(message, origin, floor, isResent);
+        restoreHandler.beforePublish();
+        MessageId id = queue.publish(message, publishId, floor, isResent);
         if (trace != null && id != null) {
-            trace.accepted(id, message);
+            trace.onAccepted(id, message);
         }
         return id;
     }
@@ -524,8 +538,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     @Override
     public void settle(IdRangeSet ids) {
         queue.settle(ids);
-        isUrgent = true;
-        disk.loop().appended();
+        needsImmediateFlush = true;
+        disk.loop().scheduleCommit();
     }
 
     @Override
@@ -535,18 +549,18 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     @Override
-    public void merged(MessageId id) {
-        context.totals.countMerged();
-        queue.merged(id);
+    public void onMerged(MessageId id) {
+        context.totals.recordMerged();
+        queue.onMerged(id);
     }
 
     @Override
-    public void answer(ChannelKey channel, long from, long to, boolean isConfirmed) {
-        replica.toOrigin(new OriginMessage.PublishResult(channel, from, to, isConfirmed));
+    public void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed) {
+        replica.sendToOrigin(new OriginMessage.PublishResult(channel, from, to, isConfirmed));
     }
 
     @Override
-    public void notLeader(ChannelKey channel, long epoch, long session) {
-        replica.toOrigin(new OriginMessage.NotLeader(channel, epoch, session));
+    public void sendNotLeader(ChannelKey channel, long epoch, long session) {
+        replica.sendToOrigin(new OriginMessage.NotLeader(channel, epoch, session));
     }
 }

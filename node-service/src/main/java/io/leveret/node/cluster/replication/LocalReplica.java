@@ -35,22 +35,22 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
 
     private final ReplicaLoop loop;
-    private final SuccessorSelector nextLeader;
-    private final ReplicaRebuild outage;
+    private final SuccessorSelector successorSelector;
+    private final ReplicaRebuild rebuild;
 
     /** After a fault the state is another one. A thread that still sees the former parts finds the same name. */
-    private ReplicaComponents parts;
+    private ReplicaComponents components;
 
-    private final PendingHellos hellos = new PendingHellos();
-    private BodyEvictor bodies;
+    private final PendingHellos pendingHellos = new PendingHellos();
+    private BodyEvictor bodyEvictor;
     private QueuePolicy policy;
     private @Nullable Leadership leadership;
     private @Nullable Mirroring mirroring;
-    private long lastHello;
+    private long lastHelloNumber;
     private boolean isClosed;
-    private boolean isResting;
+    private boolean isDormant;
     private volatile boolean isLeading;
-    private volatile boolean isPlaced;
+    private volatile boolean hasPlacement;
 
     /**
      * What a replica begins with.
@@ -67,76 +67,82 @@ public final class LocalReplica implements ReplicaLoop.Listener {
             boolean isRecovered,
             QueuePolicy policy) {}
 
-    LocalReplica(InitialState content, ReplicaContext context, ReplicaLoop loop) {
+    LocalReplica(InitialState initial, ReplicaContext context, ReplicaLoop loop) {
         this.loop = loop;
-        this.policy = content.policy();
-        IsolatingExecutor executor = new IsolatingExecutor(loop.executor(), this::failed);
-        ReplicaState state = content.state();
+        this.policy = initial.policy();
+        IsolatingExecutor executor = new IsolatingExecutor(loop.executor(), this::onFailure);
+        ReplicaState state = initial.state();
         ReplicaPeers peers = new ReplicaPeers(context);
-        ReplicaDisk disk = disk(state, context, content.generation(), content.incarnation(), executor);
-        this.parts = new ReplicaComponents(
-                content.name(),
-                content.incarnation(),
-                content.generation(),
-                content.isAutoDelete(),
+        ReplicaDisk disk = disk(state, context, initial.generation(), initial.incarnation(), executor);
+        this.components = new ReplicaComponents(
+                initial.name(),
+                initial.incarnation(),
+                initial.generation(),
+                initial.isAutoDelete(),
                 context,
                 executor,
                 state,
                 disk,
-                new ReplicaLinks(content.incarnation(), executor),
+                new ReplicaLinks(initial.incarnation(), executor),
                 peers,
                 new EndOfBatchTask(executor, this::endOfBatch));
-        this.bodies = new BodyEvictor(parts, policy);
-        this.nextLeader = new SuccessorSelector(new LeaderProposals(content.incarnation(), context));
-        this.outage = new ReplicaRebuild(content.name(), content.incarnation(), content.generation(), context, peers);
-        if (!content.isRecovered()) {
-            executor.execute(disk::begin);
+        this.bodyEvictor = new BodyEvictor(components, policy);
+        this.successorSelector = new SuccessorSelector(new LeaderProposals(initial.incarnation(), context));
+        this.rebuild = new ReplicaRebuild(initial.name(), initial.incarnation(), initial.generation(), context, peers);
+        if (!initial.isRecovered()) {
+            executor.execute(disk::startStream);
         }
         executor.execute(() -> loop.add(this));
     }
 
-    private ReplicaDisk disk(ReplicaState state, ReplicaComponents of) {
-        return disk(state, of.context(), of.generation(), of.incarnation(), of.executor());
+    private ReplicaDisk disk(ReplicaState state, ReplicaComponents source) {
+        return disk(state, source.context(), source.generation(), source.incarnation(), source.executor());
     }
 
     private ReplicaDisk disk(
             ReplicaState state, ReplicaContext context, long generation, long incarnation, SerialExecutor executor) {
         return new ReplicaDisk(
-                context.journal, loop, this, state, generation, incarnation, lost -> executor.run(() -> rescue(lost)));
+                context.journal,
+                loop,
+                this,
+                state,
+                generation,
+                incarnation,
+                unreadable -> executor.run(() -> repairBody(unreadable)));
     }
 
     public QueueName name() {
-        return parts.name();
+        return components.name();
     }
 
     public long incarnation() {
-        return parts.incarnation();
+        return components.incarnation();
     }
 
     long generation() {
-        return parts.generation();
+        return components.generation();
     }
 
     public SerialExecutor executor() {
-        return parts.executor();
+        return components.executor();
     }
 
     ReplicaState state() {
-        return parts.state();
+        return components.state();
     }
 
-    ReplicaComponents parts() {
-        return parts;
+    ReplicaComponents components() {
+        return components;
     }
 
     ReplicaDisk disk() {
-        return parts.disk();
+        return components.disk();
     }
 
     /** The leadership of that epoch, if this node has it and may serve. Called on the executor. */
-    public @Nullable Leadership leading(long epoch) {
-        Leadership now = leadership;
-        return now != null && now.epoch() == epoch ? now : null;
+    public @Nullable Leadership leadership(long epoch) {
+        Leadership current = leadership;
+        return current != null && current.epoch() == epoch ? current : null;
     }
 
     /** Whether this node leads the queue, as far as it knows. Any thread. */
@@ -145,92 +151,92 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     }
 
     /** Whether it has had its first placement, before which it would ignore other replicas. Any thread. */
-    boolean isPlaced() {
-        return isPlaced;
+    boolean hasPlacement() {
+        return hasPlacement;
     }
 
     // ---- metadata
 
     /** Newer metadata of this queue, which contains this replica. */
-    void placement(ReplicaSet next) {
-        parts.executor().assertInside();
-        isPlaced = true;
-        if (isClosed || !parts.peers().update(next)) {
+    void updatePlacement(ReplicaSet newPlacement) {
+        components.executor().assertInExecutor();
+        hasPlacement = true;
+        if (isClosed || !components.peers().update(newPlacement)) {
             return;
         }
-        if (outage.isUnderWay()) {
-            outage.giveWay();
+        if (rebuild.isInProgress()) {
+            rebuild.requestReplacement();
         } else {
-            takePart(next);
+            assumeRole(newPlacement);
         }
     }
 
-    private void takePart(ReplicaSet next) {
-        Leadership leading = leadership;
-        if (leading != null && !leading.core().placement(next)) {
-            stopLeading(leading);
+    private void assumeRole(ReplicaSet newPlacement) {
+        Leadership currentLeadership = leadership;
+        if (currentLeadership != null && !currentLeadership.core().updatePlacement(newPlacement)) {
+            stopLeading(currentLeadership);
         }
-        if (leadership == null && next.leader() == parts.context().self()) {
-            lead(next);
+        if (leadership == null && newPlacement.leader() == components.context().localNodeNumber()) {
+            becomeLeader(newPlacement);
         } else if (leadership == null) {
-            follow(next);
+            followLeader(newPlacement);
         }
-        passHellos();
-        parts.batchEnd().plan();
+        deliverPendingHellos();
+        components.endOfBatchTask().schedule();
     }
 
-    private void passHellos() {
-        ReplicaSet placement = parts.peers().latest();
+    private void deliverPendingHellos() {
+        ReplicaSet placement = components.peers().placement();
         if (placement != null) {
-            hellos.passTo(leadership == null ? null : leadership.core(), placement);
+            pendingHellos.deliverTo(leadership == null ? null : leadership.core(), placement);
         }
     }
 
-    private void lead(ReplicaSet next) {
-        Mirroring former = mirroring;
-        if (former != null) {
-            stopMirroring(former);
+    private void becomeLeader(ReplicaSet newPlacement) {
+        Mirroring previous = mirroring;
+        if (previous != null) {
+            stopMirroring(previous);
         }
-        Leadership started = new Leadership(parts, next, policy);
-        leadership = started;
+        Leadership newLeadership = new Leadership(components, newPlacement, policy);
+        leadership = newLeadership;
         isLeading = true;
-        started.start();
+        newLeadership.start();
     }
 
-    private void stopLeading(Leadership ended) {
+    private void stopLeading(Leadership oldLeadership) {
         leadership = null;
         isLeading = false;
-        nextLeader.ended();
-        ended.end();
+        successorSelector.reset();
+        oldLeadership.close();
     }
 
-    private void stopMirroring(Mirroring ended) {
+    private void stopMirroring(Mirroring oldMirroring) {
         mirroring = null;
-        lastHello = ended.core().hello();
-        ended.end();
+        lastHelloNumber = oldMirroring.core().lastHelloNumber();
+        oldMirroring.close();
     }
 
-    private void follow(ReplicaSet next) {
+    private void followLeader(ReplicaSet newPlacement) {
         Mirroring current = mirroring;
         if (current == null) {
-            ReplicaSet.Replica self = next.replica(parts.context().self());
+            ReplicaSet.Replica self = newPlacement.replica(components.context().localNodeNumber());
             if (self == null) {
                 return;
             }
-            current = new Mirroring(parts, self.boot(), lastHello);
+            current = new Mirroring(components, self.boot(), lastHelloNumber);
             mirroring = current;
         }
-        current.placement(next);
+        current.updatePlacement(newPlacement);
     }
 
     /** Policy, arguments or configuration changed. */
-    void configure(QueuePolicy changed) {
-        parts.executor().assertInside();
-        policy = changed;
-        bodies.setLazy(changed.isLazy());
+    void configure(QueuePolicy newPolicy) {
+        components.executor().assertInExecutor();
+        policy = newPolicy;
+        bodyEvictor.setLazy(newPolicy.isLazy());
         if (leadership != null) {
-            leadership.configure(changed);
-            parts.batchEnd().plan();
+            leadership.configure(newPolicy);
+            components.endOfBatchTask().schedule();
         }
     }
 
@@ -240,181 +246,182 @@ public final class LocalReplica implements ReplicaLoop.Listener {
      * @param isDeleted whether the queue itself was deleted: then its consumers are told
      */
     void close(boolean isDeleted) {
-        parts.executor().assertInside();
+        components.executor().assertInExecutor();
         if (isClosed) {
             return;
         }
         isClosed = true;
-        Leadership leading = leadership;
-        if (leading != null) {
+        Leadership currentLeadership = leadership;
+        if (currentLeadership != null) {
             if (isDeleted) {
-                leading.queue().end(Subscriber.CancelReason.QUEUE_DELETED);
+                currentLeadership.queue().cancelAndClose(Subscriber.CancelReason.QUEUE_DELETED);
             }
-            stopLeading(leading);
+            stopLeading(currentLeadership);
         }
         if (mirroring != null) {
             stopMirroring(mirroring);
         }
         loop.remove(this);
-        parts.disk().drop();
-        outage.postponed().forEach(ReclaimRequest::forget);
-        bodies.close();
+        components.disk().drop();
+        rebuild.drainDeferredReclaims().forEach(ReclaimRequest::dropStream);
+        bodyEvictor.close();
     }
 
     /** The node lost the Raft majority, or has it again. Without a majority a leader neither accepts nor delivers. */
-    void pause(boolean isPaused) {
+    void setPaused(boolean isPaused) {
         if (leadership != null) {
-            leadership.pause(isPaused);
+            leadership.setPaused(isPaused);
         }
     }
 
     // ---- planned moves
 
     /** The node stops: moves the leadership to another member of the in-sync set, if there is one. */
-    void moveAway() {
+    void handOverLeadership() {
         if (leadership != null) {
-            nextLeader.stop(leadership.plannedMove(), parts.context().clock.nanoTime());
-            parts.batchEnd().plan();
+            successorSelector.startShutdownMove(
+                    leadership.plannedMove(), components.context().clock.nanoTime());
+            components.endOfBatchTask().schedule();
         }
     }
 
     /** Moves the leadership of that epoch to another member of the in-sync set. */
-    void moveTo(NodeName to, long epoch) {
-        Leadership leading = leading(epoch);
-        if (leading != null) {
-            nextLeader.to(
-                    leading.plannedMove(),
-                    parts.context().numbers().number(to),
-                    parts.context().clock.nanoTime());
-            parts.batchEnd().plan();
+    void moveLeadershipTo(NodeName target, long epoch) {
+        Leadership currentLeadership = leadership(epoch);
+        if (currentLeadership != null) {
+            successorSelector.startMoveTo(
+                    currentLeadership.plannedMove(),
+                    components.context().nodeNumbers().number(target),
+                    components.context().clock.nanoTime());
+            components.endOfBatchTask().schedule();
         }
     }
 
     /** Whether this node stops and the leadership has not moved yet. Any thread. */
-    boolean isMovingAway() {
-        return nextLeader.isStopping();
+    boolean isHandingOver() {
+        return successorSelector.isStopping();
     }
 
     // ---- origins and peers
 
     /** A message of an origin, on this node or another. */
-    public void fromOrigin(OriginMessage.ToLeader message) {
-        Leadership leading = leadership;
-        if (outage.unavailable() != null) {
-            outage.refuse(message, parts);
-        } else if (leading == null) {
-            parts.toOrigin(new OriginMessage.NotLeader(message.channel(), message.epoch(), message.session()));
+    public void onOriginMessage(OriginMessage.ToLeader message) {
+        Leadership currentLeadership = leadership;
+        if (rebuild.unavailableReason() != null) {
+            rebuild.refuse(message, components);
+        } else if (currentLeadership == null) {
+            components.sendToOrigin(new OriginMessage.NotLeader(message.channel(), message.epoch(), message.session()));
         } else {
-            leading.received(message);
-            parts.batchEnd().plan();
+            currentLeadership.onOriginMessage(message);
+            components.endOfBatchTask().schedule();
         }
     }
 
     /** Runs the task when the publishes that wait for admission are in the queue, or refused. Called on the executor. */
-    public void afterPublishes(Runnable task) {
+    public void runAfterPublishes(Runnable task) {
         if (leadership == null) {
             task.run();
         } else {
-            leadership.admission().afterPublishes(task);
+            leadership.admissionQueue().runAfterPublishes(task);
         }
     }
 
     /** Runs a basic.get. It waits for earlier publishes only if they could change its result. Called on the executor. */
-    public void runGet(Runnable get) {
-        if (hasWaitingPublishes() && isHeadFinal()) {
-            get.run();
+    public void runGet(Runnable getTask) {
+        if (hasWaitingPublishes() && isHeadStable()) {
+            getTask.run();
         } else {
-            afterPublishes(get);
+            runAfterPublishes(getTask);
         }
     }
 
     /** Whether a message is ready, and no later publish can overtake or drop it. */
-    private boolean isHeadFinal() {
+    private boolean isHeadStable() {
         return leadership != null
-                && policy.queue().priorityMax() == 0
+                && policy.queue().maxPriority() == 0
                 && policy.queue().allows(Long.MAX_VALUE, Long.MAX_VALUE)
                 && leadership.queue().counts().ready() > 0;
     }
 
     /** Called on the executor. */
     public boolean hasWaitingPublishes() {
-        return leadership != null && !leadership.admission().isEmpty();
+        return leadership != null && !leadership.admissionQueue().isEmpty();
     }
 
     /** A message of another replica. */
-    void fromReplica(PeerLink link, int node, ReplicaMessage message) {
+    void onReplicaMessage(PeerLink link, int node, ReplicaMessage message) {
         if (!useLink(link, node)) {
             return;
         }
         if (message instanceof ReplicaMessage.Hello hello) {
-            hellos.put(node, hello);
-            passHellos();
+            pendingHellos.put(node, hello);
+            deliverPendingHellos();
         } else if (leadership != null && message instanceof ReplicaMessage.ToLeader toLeader) {
-            leadership.core().received(node, toLeader);
+            leadership.core().onMessage(node, toLeader);
         } else if (mirroring != null) {
-            mirroring.received(node, message);
+            mirroring.onMessage(node, message);
         }
-        parts.batchEnd().plan();
+        components.endOfBatchTask().schedule();
     }
 
     /** There is a link to the node. */
-    void connected(PeerLink link, int node) {
+    void onLinkUp(PeerLink link, int node) {
         useLink(link, node);
     }
 
     private boolean useLink(PeerLink link, int node) {
-        return parts.links().use(link, node, this::lost, this::found);
+        return components.links().bindIfNewer(link, node, this::onPeerDisconnected, this::onPeerConnected);
     }
 
-    private void found(int node) {
+    private void onPeerConnected(int node) {
         if (mirroring != null) {
-            mirroring.core().connected(node);
-            parts.batchEnd().plan();
+            mirroring.core().onConnected(node);
+            components.endOfBatchTask().schedule();
         }
     }
 
-    void disconnected(PeerLink link, int node) {
-        if (parts.links().forget(link, node)) {
-            lost(node);
+    void onLinkDown(PeerLink link, int node) {
+        if (components.links().unbind(link, node)) {
+            onPeerDisconnected(node);
         }
     }
 
-    private void lost(int node) {
-        hellos.forget(node);
+    private void onPeerDisconnected(int node) {
+        pendingHellos.remove(node);
         if (leadership != null) {
-            leadership.disconnected(node);
+            leadership.onDisconnected(node);
         }
         if (mirroring != null) {
-            mirroring.disconnected(node);
+            mirroring.onDisconnected(node);
         }
-        parts.batchEnd().plan();
+        components.endOfBatchTask().schedule();
     }
 
     // ---- batches, disk and time
 
     private void endOfBatch() {
         wake();
-        advance();
+        processBatch();
     }
 
     private void wake() {
-        if (isResting && !isClosed) {
-            isResting = false;
+        if (isDormant && !isClosed) {
+            isDormant = false;
             loop.wake(this);
         }
     }
 
-    private void advance() {
-        if (isClosed || outage.isReadingBack()) {
+    private void processBatch() {
+        if (isClosed || rebuild.isRecovering()) {
             return;
         }
-        boolean isPagingBehind = bodies.trim(mirroring != null);
+        boolean isPagingBehind = bodyEvictor.evict(mirroring != null);
         if (leadership != null) {
-            leadership.core().holdTransientAnswers(isPagingBehind);
+            leadership.core().setDelayTransientConfirms(isPagingBehind);
             leadership.endOfBatch();
-            if (leadership.plannedMove().isUnderWay()) {
-                nextLeader.advance(
-                        leadership.plannedMove(), parts.context().clock.nanoTime());
+            if (leadership.plannedMove().isInProgress()) {
+                successorSelector.advance(
+                        leadership.plannedMove(), components.context().clock.nanoTime());
             }
         } else if (mirroring != null && !isPagingBehind) {
             mirroring.endOfBatch();
@@ -423,12 +430,13 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     }
 
     @Override
-    public boolean durable(long position) {
-        return parts.executor()
-                .ask(
+    public boolean onDurable(long position) {
+        return components
+                .executor()
+                .callIsolated(
                         () -> {
-                            boolean isWaiting = disk().durable(position);
-                            parts.batchEnd().plan();
+                            boolean isWaiting = disk().onDurable(position);
+                            components.endOfBatchTask().schedule();
                             return isWaiting;
                         },
                         false);
@@ -436,13 +444,13 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     @Override
     public boolean tick(long nowNanos) {
-        parts.executor().call(() -> ticked(nowNanos));
-        isResting = isIdle();
-        return !isResting;
+        components.executor().runIsolated(() -> onTick(nowNanos));
+        isDormant = isIdle();
+        return !isDormant;
     }
 
     private boolean isIdle() {
-        if (outage.isUnderWay() || bodies.isLarge()) {
+        if (rebuild.isInProgress() || bodyEvictor.isLarge()) {
             return false;
         }
         return leadership != null
@@ -450,48 +458,48 @@ public final class LocalReplica implements ReplicaLoop.Listener {
                 : mirroring != null && mirroring.core().isStreaming();
     }
 
-    private void ticked(long nowNanos) {
+    private void onTick(long nowNanos) {
         if (isClosed) {
             return;
         }
-        if (outage.isUnderWay()) {
-            outage.tick(nowNanos);
-            ReplicaSet placement = parts.peers().latest();
-            if (placement != null && outage.isOver(nowNanos)) {
-                outage.end();
-                takePart(placement);
+        if (rebuild.isInProgress()) {
+            rebuild.tick(nowNanos);
+            ReplicaSet placement = components.peers().placement();
+            if (placement != null && rebuild.canReturnToService(nowNanos)) {
+                rebuild.finish();
+                assumeRole(placement);
             }
         } else if (leadership != null) {
             leadership.tick(nowNanos);
-            advance();
+            processBatch();
         } else if (mirroring != null) {
             mirroring.tick();
-            advance();
+            processBatch();
         }
     }
 
-    void release(ReclaimRequest release) {
+    void reclaim(ReclaimRequest reclaimRequest) {
         if (isClosed) {
-            release.forget();
-        } else if (outage.isReadingBack()) {
-            outage.postpone(release);
+            reclaimRequest.dropStream();
+        } else if (rebuild.isRecovering()) {
+            rebuild.deferReclaim(reclaimRequest);
         } else {
-            disk().release(release);
+            disk().reclaim(reclaimRequest);
         }
     }
 
     /** The journal has copied records of this replica. See {@link io.leveret.node.journal.ReclaimHandler#moved}. */
-    void moved(long[] from, long[] to, Runnable done) {
-        if (outage.isReadingBack()) {
-            done.run();
+    void onRecordsMoved(long[] oldPositions, long[] newPositions, Runnable onDone) {
+        if (rebuild.isRecovering()) {
+            onDone.run();
         } else {
-            disk().moved(from, to, done);
+            disk().onRecordsMoved(oldPositions, newPositions, onDone);
         }
     }
 
-    private void rescue(BodyReader.Request damaged) {
+    private void repairBody(BodyReader.Request request) {
         if (leadership != null) {
-            leadership.lost().rescue(damaged);
+            leadership.bodyRepairer().repair(request);
         }
     }
 
@@ -501,65 +509,70 @@ public final class LocalReplica implements ReplicaLoop.Listener {
      * A task of this queue has broken an invariant. The replica stops, and the node goes on with all others. What the
      * task was doing has not been answered, so nothing that was confirmed depends on it.
      */
-    private void failed(Throwable why) {
-        if (outage.isBroken() || isClosed) {
-            LOG.debug("queue {} is out of service already", name(), why);
+    private void onFailure(Throwable cause) {
+        if (rebuild.hasFailed() || isClosed) {
+            LOG.debug("queue {} is out of service already", name(), cause);
             return;
         }
-        Leadership leading = leadership;
+        Leadership currentLeadership = leadership;
         leadership = null;
         isLeading = false;
-        nextLeader.ended();
+        successorSelector.reset();
         if (mirroring != null) {
             stopMirroring(mirroring);
         }
-        outage.begin(why);
+        rebuild.start(cause);
         wake();
-        if (leading != null) {
-            parts.executor().call(outOfService() == null ? leading::end : leading::endWithoutSuccessor);
+        if (currentLeadership != null) {
+            components
+                    .executor()
+                    .runIsolated(
+                            unavailableReason() == null
+                                    ? currentLeadership::close
+                                    : currentLeadership::closeWithoutSuccessor);
         }
-        disk().end();
-        outage.readBack(parts.executor(), state().isDurable(), this::readBack);
+        disk().close();
+        rebuild.recoverState(components.executor(), state().isDurable(), this::onRecovered);
     }
 
     /** The journal has told what this replica has. The state in memory may be half changed by the task that failed. */
-    private void readBack(ReplicaState state) {
+    private void onRecovered(ReplicaState state) {
         if (isClosed) {
             return;
         }
-        parts.executor().call(bodies::close);
+        components.executor().runIsolated(bodyEvictor::close);
         loop.remove(this);
-        parts = parts.with(state, disk(state, parts));
-        bodies = new BodyEvictor(parts, policy);
+        components = components.withState(state, disk(state, components));
+        bodyEvictor = new BodyEvictor(components, policy);
         loop.add(this);
-        outage.hasReadBack();
-        outage.postponed().forEach(this::release);
+        rebuild.onStateRecovered();
+        rebuild.drainDeferredReclaims().forEach(this::reclaim);
     }
 
     /**
      * Why nobody can use the queue: this node leads it, a fault has broken it, and no other replica is in sync. Null
      * for any other queue. Any thread.
      */
-    public @Nullable String outOfService() {
-        return outage.unavailable();
+    public @Nullable String unavailableReason() {
+        return rebuild.unavailableReason();
     }
 
     /** Why this replica takes no part, whether it leads or not; null while it is in service. Any thread. */
     @Nullable
-    String fault() {
-        return outage.reason();
+    String failureReason() {
+        return rebuild.failureReason();
     }
 
     // ---- operators and listings
 
     /** @return false when this node does not lead the queue */
-    boolean atLeader(Consumer<LeaderCore> act) {
-        Leadership leading = leadership;
-        if (leading == null) {
+    boolean runOnLeader(Consumer<LeaderCore> action) {
+        Leadership currentLeadership = leadership;
+        if (currentLeadership == null) {
             return false;
         }
-        act.accept(leading.core());
-        parts.batchEnd().plan();
+        action.accept(currentLeadership.core());
+        components.endOfBatchTask().schedule();
         return true;
     }
 

@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
-    private static final long MOVE_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long MOVE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /**
      * The parts of the node that replicas need.
@@ -71,14 +71,14 @@ public final class LocalReplicas {
     private final ReplicaRegistry replicas = new ReplicaRegistry();
     private final ReplicaContext context;
     private final List<ReplicaLoop> loops;
-    private final AssignedReplicas assigned;
-    private final NodeUpProposer nodeUp;
-    private final PlannedMoveRequests moves;
-    private final CompletableFuture<Void> serving = new CompletableFuture<>();
+    private final AssignedReplicas assignedReplicas;
+    private final NodeUpProposer nodeUpProposer;
+    private final PlannedMoveRequests moveRequests;
+    private final CompletableFuture<Void> servingFuture = new CompletableFuture<>();
     /** From {@link #recover} until the replicas are open. */
-    private @Nullable StoredReplicas stored;
-    /** Set by {@link #sortOut}. */
-    private @Nullable StartupReplicaReport arrival;
+    private @Nullable StoredReplicas storedReplicas;
+    /** Set by {@link #applyRetention}. */
+    private @Nullable StartupReplicaReport startupReport;
 
     private boolean isServing;
     private boolean isStopping;
@@ -97,22 +97,23 @@ public final class LocalReplicas {
                 new ProposalBatcher(store, executor),
                 new ReplicaBodyFetcher(replicas, transport, executor),
                 new RebuildRequests(replicas, transport, executor));
-        Duration lagCheck = Duration.ofNanos(context.eviction == null ? 0 : context.eviction.checkNanos());
+        Duration lagCheckInterval =
+                Duration.ofNanos(context.eviction == null ? 0 : context.eviction.checkIntervalNanos());
         this.loops = dependencies.loops().stream()
-                .map(each -> new ReplicaLoop(each, journal, lagCheck))
+                .map(executor -> new ReplicaLoop(executor, journal, lagCheckInterval))
                 .toList();
-        EarlyHelloBuffer early = new EarlyHelloBuffer(replicas);
-        this.assigned = new AssignedReplicas(context, replicas, early, loops);
-        this.nodeUp = new NodeUpProposer(store, executor, dependencies.role(), this::serve);
-        this.moves = new PlannedMoveRequests(replicas, store, transport, executor);
-        ReplicationService service = new ReplicationService(replicas, early, context);
+        EarlyHelloBuffer earlyHellos = new EarlyHelloBuffer(replicas);
+        this.assignedReplicas = new AssignedReplicas(context, replicas, earlyHellos, loops);
+        this.nodeUpProposer = new NodeUpProposer(store, executor, dependencies.role(), this::startServing);
+        this.moveRequests = new PlannedMoveRequests(replicas, store, transport, executor);
+        ReplicationService service = new ReplicationService(replicas, earlyHellos, context);
         transport.register(PeerServiceId.REPLICAS, service);
-        transport.listen(service);
-        journal.addDurableListener(position -> loops.forEach(ReplicaLoop::durable));
-        store.addListener(context.deletions); // first, because a deletion ends the leadership that expects it
-        store.addListener(this::changed);
+        transport.addListener(service);
+        journal.addDurableListener(position -> loops.forEach(ReplicaLoop::onDurable));
+        store.addListener(context.deletionLog); // first, because a deletion ends the leadership that expects it
+        store.addListener(this::onMetadataChanged);
         store.addMajorityListener(new LeaderPauser());
-        DepartedNodeDisconnector.watch(store, transport);
+        DepartedNodeDisconnector.register(store, transport);
     }
 
     /**
@@ -121,37 +122,42 @@ public final class LocalReplicas {
      */
     private final class LeaderPauser implements MajorityListener {
         @Override
-        public void majorityLost() {
-            pause(true);
+        public void onMajorityLost() {
+            setPaused(true);
         }
 
         @Override
-        public void majorityBack() {
-            pause(false);
-            executor.execute(LocalReplicas.this::stayUp);
+        public void onMajorityRegained() {
+            setPaused(false);
+            executor.execute(LocalReplicas.this::rejoinIfMarkedDown);
         }
 
-        private void pause(boolean isPaused) {
-            context.pause(isPaused);
-            replicas.all().forEach(each -> each.executor().execute(() -> each.pause(isPaused)));
+        private void setPaused(boolean isPaused) {
+            context.setPaused(isPaused);
+            replicas.all().forEach(replica -> replica.executor().execute(() -> replica.setPaused(isPaused)));
         }
     }
 
     /** Reads all replicas back, in the calling thread. Before {@link #start}. */
     public void recover() {
-        StoredReplicas read = new StoredReplicas(context.journal);
-        stored = read;
-        read.states().forEach(context.found::recovered);
+        StoredReplicas recovered = new StoredReplicas(context.journal);
+        storedReplicas = recovered;
+        recovered.states().forEach(context.recoveredCounts::onRecovered);
         LOG.info(
                 "recovered {} replicas from the journal, {} of them corrupt",
-                read.states().size(),
-                read.damaged().reasons().size());
+                recovered.states().size(),
+                recovered.corruptReplicas().reasons().size());
     }
 
-    /** See {@link StartupReplicaReport#sortOut}. In the calling thread, when the metadata has caught up and before {@link #start}. */
-    public void sortOut(StoredMetadata own, boolean isReturning, SetAsideStore setAside) throws IOException {
-        arrival = StartupReplicaReport.sortOut(
-                Objects.requireNonNull(stored), retention(store.cluster()), own, isReturning, setAside);
+    /** See {@link StartupReplicaReport#applyRetention}. In the calling thread, when the metadata has caught up and before {@link #start}. */
+    public void applyRetention(StoredMetadata storedMetadata, boolean isReturning, SetAsideStore setAside)
+            throws IOException {
+        startupReport = StartupReplicaReport.applyRetention(
+                Objects.requireNonNull(storedReplicas),
+                retention(store.cluster()),
+                storedMetadata,
+                isReturning,
+                setAside);
     }
 
     private ReplicaRetentionPolicy retention(ClusterImage image) {
@@ -159,27 +165,27 @@ public final class LocalReplicas {
     }
 
     /** What {@link #recover} has found. */
-    public RecoveredMessageCounts found() {
-        return context.found;
+    public RecoveredMessageCounts recoveredCounts() {
+        return context.recoveredCounts;
     }
 
     /** Proposes that this node is up. @return completes when this node has applied that, and serves */
     public CompletionStage<Void> start() {
-        StartupReplicaReport told = Objects.requireNonNull(arrival, "the replicas are not sorted out");
+        StartupReplicaReport report = Objects.requireNonNull(startupReport, "the replicas are not sorted out");
         executor.execute(() -> {
-            loops.forEach(this::tick);
-            nodeUp.tell(told);
-            nodeUp.propose();
+            loops.forEach(this::scheduleTick);
+            nodeUpProposer.setReport(report);
+            nodeUpProposer.propose();
         });
-        return serving;
+        return servingFuture;
     }
 
-    private void tick(ReplicaLoop loop) {
+    private void scheduleTick(ReplicaLoop loop) {
         loop.executor()
                 .schedule(
                         () -> {
-                            loop.tick(context.clock.nanoTime(), context.budget.isExceeded());
-                            tick(loop);
+                            loop.tick(context.clock.nanoTime(), context.memoryBudget.isExceeded());
+                            scheduleTick(loop);
                         },
                         context.settings.tickNanos());
     }
@@ -188,16 +194,16 @@ public final class LocalReplicas {
      * Sets where leaders of this node send their answers. Called once, before {@link #start}: the queue directory,
      * which takes the answers, is built after this object and needs it.
      */
-    public void answerThrough(OriginSink sink) {
-        context.origins(sink);
+    public void setOriginSink(OriginSink sink) {
+        context.setOriginSink(sink);
     }
 
     /**
      * Sets where the dead letters of queues that this node leads go. Called once, before {@link #start}: the publisher
      * of dead letters needs the queue directory, which is built after this object.
      */
-    public void deadLetterThrough(DeadLetterSinkFactory sinks) {
-        context.deadLetters(sinks);
+    public void setDeadLetterSinkFactory(DeadLetterSinkFactory factory) {
+        context.setDeadLetterSinkFactory(factory);
     }
 
     /** Sets the memory that deliveries draw on. Called once, before {@link #start}. */
@@ -210,8 +216,8 @@ public final class LocalReplicas {
     }
 
     /** Sets whom leaders ask before they delete an unused queue. Called once, before {@link #start}. */
-    public void queryUsageThrough(UsageSource source) {
-        context.usage(source);
+    public void setUsageSource(UsageSource source) {
+        context.setUsageSource(source);
     }
 
     /** The local replica of a queue, or null. Any thread. */
@@ -226,12 +232,12 @@ public final class LocalReplicas {
 
     /** The memory that the bodies of all queues take. */
     public MemoryBudget budget() {
-        return context.budget;
+        return context.memoryBudget;
     }
 
     /** A memory or disk alarm began or ended. Mirrors get no older messages while it lasts. Any thread. */
-    public void pauseBackfill(boolean isPaused) {
-        context.sync.pauseBackfill(isPaused);
+    public void setBackfillPaused(boolean isPaused) {
+        context.syncScheduler.setBackfillPaused(isPaused);
     }
 
     /** Whether the body may cross a link once for all queues of the message. Any thread. */
@@ -241,7 +247,7 @@ public final class LocalReplicas {
 
     // ---- metadata
 
-    private void changed(ClusterDelta delta, ClusterImage image) {
+    private void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         if (!delta.isNewBinding()) {
             executor.execute(() -> apply(delta, image));
         }
@@ -249,47 +255,47 @@ public final class LocalReplicas {
 
     private void apply(ClusterDelta delta, ClusterImage image) {
         if (!isServing) {
-            if (nodeUp.isApplied(image)) {
-                serve(image);
+            if (nodeUpProposer.isApplied(image)) {
+                startServing(image);
             }
             return;
         }
         if (!retention(image).mayDeleteUnassigned(store.boot())) {
             return;
         }
-        stayUp();
-        assigned.apply(delta, image);
-        context.lost.changed(delta, image, store.localNode());
+        rejoinIfMarkedDown();
+        assignedReplicas.apply(delta, image);
+        context.lossTracker.onMetadataChanged(delta, image, store.localNode());
     }
 
     /** Proposes that this node is up, if it was reported down. It must be able to serve first. */
-    private void stayUp() {
-        if (isServing && !isStopping && store.hasMajority() && !nodeUp.isApplied(store.cluster())) {
-            nodeUp.propose();
+    private void rejoinIfMarkedDown() {
+        if (isServing && !isStopping && store.hasMajority() && !nodeUpProposer.isApplied(store.cluster())) {
+            nodeUpProposer.propose();
         }
     }
 
-    private void serve() {
+    private void startServing() {
         ClusterImage image = store.cluster();
         if (!isServing && retention(image).mayDeleteUnassigned(store.boot())) {
-            serve(image);
+            startServing(image);
         }
     }
 
     /** The node is up. */
-    private void serve(ClusterImage image) {
+    private void startServing(ClusterImage image) {
         isServing = true;
-        StoredReplicas read = Objects.requireNonNull(stored);
-        stored = null;
-        CorruptReplicas damaged = read.damaged();
-        damaged.log(image, store.localNode());
-        context.lost.found(damaged.sentences(image, store.localNode()));
-        assigned.open(read.states(), image);
-        nodeUp.tell(StartupReplicaReport.WHOLE);
+        StoredReplicas recovered = Objects.requireNonNull(storedReplicas);
+        storedReplicas = null;
+        CorruptReplicas corrupt = recovered.corruptReplicas();
+        corrupt.log(image, store.localNode());
+        context.lossTracker.recordStartupLosses(corrupt.descriptions(image, store.localNode()));
+        assignedReplicas.open(recovered.states(), image);
+        nodeUpProposer.setReport(StartupReplicaReport.EMPTY);
         // The first release writes a new manifest. Before this point the next start would miss the damage of the old
         // one.
-        context.journal.setReleaseOwner(new ReplicaReclaimHandler(replicas, executor));
-        if (serving.complete(null)) {
+        context.journal.setReclaimHandler(new ReplicaReclaimHandler(replicas, executor));
+        if (servingFuture.complete(null)) {
             LOG.info(
                     "{} is an active cluster member, with {} replicas",
                     store.localNode(),
@@ -303,97 +309,97 @@ public final class LocalReplicas {
      * Moves all leaderships to other nodes, then tells the cluster that this node leaves. Leaders refuse new publishes,
      * which their origins keep, and move when all that they have accepted is committed.
      *
-     * @param timeNanos after this time the node leaves although some queues have not moved
+     * @param timeoutNanos after this time the node leaves although some queues have not moved
      * @param beforeLeaving runs after the moves, while the other nodes still keep their links to this one
      * @return completes when the cluster knows that this node leaves, or the time is over
      */
-    public CompletionStage<Void> stop(long timeNanos, Runnable beforeLeaving) {
-        CompletableFuture<Void> left = new CompletableFuture<>();
+    public CompletionStage<Void> stop(long timeoutNanos, Runnable beforeLeaving) {
+        CompletableFuture<Void> departed = new CompletableFuture<>();
         executor.execute(() -> {
             isStopping = true;
-            nodeUp.stop();
-            long deadline = context.clock.nanoTime() + timeNanos;
-            CompletableFuture<?>[] begun = replicas.all().stream()
-                    .map(each -> CompletableFuture.runAsync(each::moveAway, each.executor()))
+            nodeUpProposer.stop();
+            long deadline = context.clock.nanoTime() + timeoutNanos;
+            CompletableFuture<?>[] handovers = replicas.all().stream()
+                    .map(replica -> CompletableFuture.runAsync(replica::handOverLeadership, replica.executor()))
                     .toArray(CompletableFuture[]::new);
-            CompletableFuture.allOf(begun)
-                    .whenCompleteAsync((nothing, failure) -> awaitMoves(deadline, beforeLeaving, left), executor);
+            CompletableFuture.allOf(handovers)
+                    .whenCompleteAsync((ignored, failure) -> awaitMoves(deadline, beforeLeaving, departed), executor);
         });
-        return left;
+        return departed;
     }
 
-    /** The node stops: its durable queues without mirrors deliver no more, and tell {@link #deliveredAtStop}. */
-    public CompletionStage<Void> endDeliveries() {
+    /** The node stops: its durable queues without mirrors deliver no more, and tell {@link #deliveredIdsFile}. */
+    public CompletionStage<Void> stopDeliveries() {
         return CompletableFuture.allOf(replicas.all().stream()
-                .map(each -> CompletableFuture.runAsync(() -> endDeliveries(each), each.executor()))
+                .map(replica -> CompletableFuture.runAsync(() -> stopDeliveries(replica), replica.executor()))
                 .toArray(CompletableFuture[]::new));
     }
 
-    private void endDeliveries(LocalReplica replica) {
+    private void stopDeliveries(LocalReplica replica) {
         QueuePlacement placement = store.cluster().placement(replica.incarnation());
-        Leadership alone =
-                placement == null || placement.replicas().size() > 1 ? null : replica.leading(placement.epoch());
-        if (alone != null && replica.state().isDurable()) {
-            alone.endDeliveries();
+        Leadership soleLeader =
+                placement == null || placement.replicas().size() > 1 ? null : replica.leadership(placement.epoch());
+        if (soleLeader != null && replica.state().isDurable()) {
+            soleLeader.stopDeliveries();
         }
     }
 
     /** What queues without mirrors keep over a planned stop. */
-    public DeliveredIdsFile deliveredAtStop() {
-        return context.deliveredAtStop;
+    public DeliveredIdsFile deliveredIdsFile() {
+        return context.deliveredIdsFile;
     }
 
-    private void awaitMoves(long deadline, Runnable beforeLeaving, CompletableFuture<Void> left) {
-        boolean isMoving = replicas.all().stream().anyMatch(LocalReplica::isMovingAway);
-        long remaining = deadline - context.clock.nanoTime();
-        if (isMoving && remaining > 0) {
-            executor.schedule(() -> awaitMoves(deadline, beforeLeaving, left), MOVE_CHECK_NANOS);
+    private void awaitMoves(long deadline, Runnable beforeLeaving, CompletableFuture<Void> departed) {
+        boolean isMoving = replicas.all().stream().anyMatch(LocalReplica::isHandingOver);
+        long remainingNanos = deadline - context.clock.nanoTime();
+        if (isMoving && remainingNanos > 0) {
+            executor.schedule(() -> awaitMoves(deadline, beforeLeaving, departed), MOVE_POLL_NANOS);
             return;
         }
-        executor.schedule(() -> left.complete(null), Math.max(MOVE_CHECK_NANOS, remaining));
+        executor.schedule(() -> departed.complete(null), Math.max(MOVE_POLL_NANOS, remainingNanos));
         beforeLeaving.run();
         store.propose(new ClusterCommand.NodeLeaving(store.localNode(), store.boot()))
-                .whenComplete((outcome, failure) -> left.complete(null));
+                .whenComplete((outcome, failure) -> departed.complete(null));
     }
 
     /** Asks the leader of the step's epoch to move its leadership. Any thread; harmless when repeated or too late. */
     public void requestMove(ClusterCommand.Move.Step step) {
-        moves.ask(step);
+        moveRequests.requestMove(step);
     }
 
     // ---- operators and listings
 
     /** sync_queue: the leader, if here, sends its mirrors the messages that they lack. @return whether it is here */
     public CompletionStage<Boolean> synchronise(QueueName name) {
-        return atLeader(name, LeaderCore::synchronise);
+        return runOnLeader(name, LeaderCore::synchronise);
     }
 
     /** cancel_sync_queue. @return whether the leader is here */
     public CompletionStage<Boolean> cancelSynchronise(QueueName name) {
-        return atLeader(name, LeaderCore::cancelSynchronise);
+        return runOnLeader(name, LeaderCore::cancelSynchronise);
     }
 
-    private CompletionStage<Boolean> atLeader(QueueName name, Consumer<LeaderCore> act) {
+    private CompletionStage<Boolean> runOnLeader(QueueName name, Consumer<LeaderCore> action) {
         LocalReplica replica = find(name);
         return replica == null
                 ? CompletableFuture.completedFuture(false)
-                : CompletableFuture.supplyAsync(() -> replica.atLeader(act), replica.executor());
+                : CompletableFuture.supplyAsync(() -> replica.runOnLeader(action), replica.executor());
     }
 
     /** Follows the next message of a queue to its confirm. Fails with {@link QueueUnavailableException} when the leader is not here. */
     public CompletionStage<MessageTrace> traceNext(QueueName name) {
         QueuePlacement placement = store.cluster().placement(name);
         LocalReplica replica = find(name);
-        CompletionStage<MessageTrace> moved = CompletableFuture.failedFuture(
+        CompletionStage<MessageTrace> leaderChanged = CompletableFuture.failedFuture(
                 new QueueUnavailableException("the leader of " + name + " has changed; try again"));
         if (placement == null || replica == null) {
-            return moved;
+            return leaderChanged;
         }
         return CompletableFuture.completedFuture(placement.epoch())
                 .thenComposeAsync(
                         epoch -> {
-                            Leadership leading = replica.leading(epoch);
-                            return leading == null ? moved : leading.traceNext();
+                            Leadership leadership = replica.leadership(epoch);
+                            return leadership == null ? leaderChanged : leadership.traceNext();
                         },
                         replica.executor());
     }
@@ -407,14 +413,14 @@ public final class LocalReplicas {
     }
 
     /** Reads all replicas of this node, each in a task of its own. One that fails to answer is left out. Any thread. */
-    public CompletionStage<List<ReplicaStatistics>> readings() {
-        List<CompletableFuture<ReplicaStatistics>> asked = new ArrayList<>();
-        for (LocalReplica each : replicas.all()) {
-            asked.add(CompletableFuture.supplyAsync(() -> ReplicaStatistics.of(each), each.executor()));
+    public CompletionStage<List<ReplicaStatistics>> collectStatistics() {
+        List<CompletableFuture<ReplicaStatistics>> futures = new ArrayList<>();
+        for (LocalReplica replica : replicas.all()) {
+            futures.add(CompletableFuture.supplyAsync(() -> ReplicaStatistics.of(replica), replica.executor()));
         }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .handle((nothing, fault) -> asked.stream()
-                        .filter(each -> !each.isCompletedExceptionally())
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .handle((ignored, failure) -> futures.stream()
+                        .filter(future -> !future.isCompletedExceptionally())
                         .map(CompletableFuture::join)
                         .toList());
     }
@@ -430,20 +436,21 @@ public final class LocalReplicas {
     }
 
     /** The replicas of this node that are out of service or have lost messages. Any thread. */
-    public List<ReplicaProblem> faults() {
-        List<ReplicaProblem> found = new ArrayList<>();
-        for (LocalReplica each : replicas.all()) {
-            String fault = each.fault();
-            String reason = fault == null ? context.lost.reason(each.incarnation()) : fault;
+    public List<ReplicaProblem> failures() {
+        List<ReplicaProblem> failures = new ArrayList<>();
+        for (LocalReplica replica : replicas.all()) {
+            String failureReason = replica.failureReason();
+            String reason = failureReason == null ? context.lossTracker.reason(replica.incarnation()) : failureReason;
             if (reason != null) {
-                found.add(new ReplicaProblem(each.name(), each.outOfService() != null, fault != null, reason));
+                failures.add(new ReplicaProblem(
+                        replica.name(), replica.unavailableReason() != null, failureReason != null, reason));
             }
         }
-        return found;
+        return failures;
     }
 
     /** The names of the queues that this node leads, sorted. Any thread. */
-    public List<QueueName> led() {
+    public List<QueueName> ledQueues() {
         return replicas.all().stream()
                 .filter(LocalReplica::isLeading)
                 .map(LocalReplica::name)

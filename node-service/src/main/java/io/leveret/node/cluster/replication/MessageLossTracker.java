@@ -14,18 +14,18 @@ import org.jspecify.annotations.Nullable;
  * replica has brought back what it had, or until the node starts again. Any thread. Bound: one entry for each queue.
  */
 final class MessageLossTracker {
-    private record Loss(String reason, boolean isFinal) {}
+    private record Loss(String reason, boolean isPermanent) {}
 
-    private final Map<Long, Loss> byQueue = new ConcurrentHashMap<>();
+    private final Map<Long, Loss> lossesByQueue = new ConcurrentHashMap<>();
 
     /** Adds what the start of the node has found. @param reasons a sentence for each queue, by incarnation */
-    void found(Map<Long, String> reasons) {
-        reasons.forEach((incarnation, reason) -> byQueue.put(incarnation, new Loss(reason, false)));
+    void recordStartupLosses(Map<Long, String> reasons) {
+        reasons.forEach((incarnation, reason) -> lossesByQueue.put(incarnation, new Loss(reason, false)));
     }
 
     /** No replica can read the message. */
-    void dropped(long incarnation, MessageId id) {
-        byQueue.put(
+    void recordDropped(long incarnation, MessageId id) {
+        lossesByQueue.put(
                 incarnation,
                 new Loss("messages were corrupt on every replica and are lost, the last one is " + id, true));
     }
@@ -33,31 +33,33 @@ final class MessageLossTracker {
     /** What the queue with this incarnation has lost, or null. */
     @Nullable
     String reason(long incarnation) {
-        Loss loss = byQueue.get(incarnation);
+        Loss loss = lossesByQueue.get(incarnation);
         return loss == null ? null : loss.reason;
     }
 
     /** Forgets what is made up for. */
-    void changed(ClusterDelta delta, ClusterImage image, NodeName self) {
+    void onMetadataChanged(ClusterDelta delta, ClusterImage image, NodeName self) {
         if (delta.isReload()) {
-            byQueue.entrySet().removeIf(each -> isOver(each.getValue(), image.placement(each.getKey()), self));
+            lossesByQueue
+                    .entrySet()
+                    .removeIf(entry -> isResolved(entry.getValue(), image.placement(entry.getKey()), self));
             return;
         }
         for (ClusterDelta.PlacementChange change : delta.placements()) {
-            Loss loss = byQueue.get(change.incarnation());
-            if (loss != null && isOver(loss, change.after(), self)) {
-                byQueue.remove(change.incarnation());
+            Loss loss = lossesByQueue.get(change.incarnation());
+            if (loss != null && isResolved(loss, change.after(), self)) {
+                lossesByQueue.remove(change.incarnation());
             }
         }
     }
 
-    private static boolean isOver(Loss loss, @Nullable QueuePlacement placement, NodeName self) {
+    private static boolean isResolved(Loss loss, @Nullable QueuePlacement placement, NodeName self) {
         if (placement == null || placement.replica(self) == null) {
             return true;
         }
         boolean isComplete = placement.isInSync(self)
                 && placement.inSync().size() > 1
                 && placement.abandoned().isEmpty();
-        return isComplete && !loss.isFinal;
+        return isComplete && !loss.isPermanent;
     }
 }

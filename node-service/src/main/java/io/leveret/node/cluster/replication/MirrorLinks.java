@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 /** Connects the eviction of mirrors to the links and the metadata. Any thread. */
 record MirrorLinks(
         MetadataStore store,
-        IntFunction<@Nullable NodeName> names,
+        IntFunction<@Nullable NodeName> nodeNames,
         IntFunction<@Nullable PeerLink> links,
-        PeerBacklogTracker unanswered,
+        PeerBacklogTracker peerBacklog,
         LeaderTotals totals)
         implements MirrorNodes {
 
@@ -32,16 +32,17 @@ record MirrorLinks(
         if (link == null || !new FeatureFlags(store.cluster()).isEnabled(Feature.EARLY_FAILOVER)) {
             return null;
         }
-        long turns = link.probe();
-        Long roundTrip = link.roundTripNanos();
-        return roundTrip == null
+        long probeCount = link.probe();
+        Long roundTripNanos = link.roundTripNanos();
+        return roundTripNanos == null
                 ? null
-                : new LinkSample(link.peerBoot(), link.reads(), turns, roundTrip, unanswered.isBusy(node));
+                : new LinkSample(
+                        link.peerBoot(), link.readCount(), probeCount, roundTripNanos, peerBacklog.isBusy(node));
     }
 
     @Override
     public long backlogNanos(int node) {
-        return unanswered.backlogNanos(node);
+        return peerBacklog.backlogNanos(node);
     }
 
     @Override
@@ -52,7 +53,7 @@ record MirrorLinks(
 
     @Override
     public boolean sharesZone(int node) {
-        NodeName name = names.apply(node);
+        NodeName name = nodeNames.apply(node);
         return name != null && !EvictionRules.spansZones(store.cluster(), List.of(store.localNode(), name));
     }
 
@@ -64,12 +65,12 @@ record MirrorLinks(
         }
         NodeName name = link.peer();
         ClusterCommand.Evict command = new ClusterCommand.Evict(name, boot, store.localNode());
-        if (EvictionRules.endangersZones(store.cluster(), command)) {
+        if (EvictionRules.breaksZoneRedundancy(store.cluster(), command)) {
             return;
         }
         store.propose(command).thenAccept(outcome -> {
             if (!outcome.isRefused()) {
-                totals.countEviction(name);
+                totals.recordEviction(name);
                 LOG.warn(
                         "evicted the mirrors on node {}, which lag behind the other replicas because the node {}."
                                 + " Confirms do not wait for them until they have caught up",

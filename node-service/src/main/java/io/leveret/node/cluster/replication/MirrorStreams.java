@@ -23,27 +23,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class MirrorStreams {
     /** The largest frame, unless a single event is larger: as much as the socket takes at a time. */
-    private static final int FRAME_BYTES_MAX = 128 << 10;
+    private static final int MAX_FRAME_BYTES = 128 << 10;
 
     private final ReplicaContext context;
     private final ReplicaLinks links;
     private final MirrorWindows windows;
 
     /** The events that wait, and the sessions that get them. */
-    private final List<ByteBuffer> parts = new ArrayList<>();
+    private final List<ByteBuffer> buffers = new ArrayList<>();
 
     private List<MirrorSession> receivers = List.of();
-    private int events;
-    private int bytes;
+    private int eventCount;
+    private int bufferedBytes;
     private boolean hasPersistent;
 
     /** A merge does not pass the {@link AdmissionQueue}, so only the mirror's window bounds it. */
     private boolean hasMerged;
 
-    private MessageId last = MessageId.ZERO;
+    private MessageId lastEvent = MessageId.ZERO;
 
     /** The sessions that have not heard of the last commit. */
-    private List<MirrorSession> untold = List.of();
+    private List<MirrorSession> sessionsAwaitingCommit = List.of();
 
     MirrorStreams(ReplicaComponents replica, MirrorWindows windows) {
         this.context = replica.context();
@@ -52,34 +52,34 @@ final class MirrorStreams {
     }
 
     /** @param sessions a list that never changes */
-    void add(ReplicaRecord.Event event, ByteBuffer head, List<MirrorSession> sessions, LeaderCore core) {
+    void add(ReplicaRecord.Event event, ByteBuffer header, List<MirrorSession> sessions, LeaderCore core) {
         if (!sessions.equals(receivers)) {
             flush(core);
         }
         receivers = sessions;
-        Message message = ReplicaRecordCodec.tail(event);
-        bytes += ReplicaMessageCodec.addRecord(parts, head, message);
-        events++;
-        last = event.id();
+        Message message = ReplicaRecordCodec.messageOf(event);
+        bufferedBytes += ReplicaMessageCodec.addRecord(buffers, header, message);
+        eventCount++;
+        lastEvent = event.id();
         hasMerged |= event instanceof ReplicaRecord.Merged merged && !merged.isFromActive();
         hasPersistent |= message != null && message.isPersistent();
         if (message != null && context.mayShareBody(message)) {
             // A shared body can only be the end of a frame.
-            parts.remove(parts.size() - 1);
+            buffers.remove(buffers.size() - 1);
             send(receivers, message.body(), core);
-        } else if (bytes > FRAME_BYTES_MAX) {
+        } else if (bufferedBytes > MAX_FRAME_BYTES) {
             flush(core);
         }
     }
 
     /** More is committed. These sessions hear of it with their next events, or by {@link #flushAll}. */
-    void committed(List<MirrorSession> sessions) {
-        untold = sessions;
+    void onCommitted(List<MirrorSession> sessions) {
+        sessionsAwaitingCommit = sessions;
     }
 
     /** Sends the events that wait, if there are any. */
     void flush(LeaderCore core) {
-        if (events > 0) {
+        if (eventCount > 0) {
             send(receivers, null, core);
         }
     }
@@ -87,35 +87,35 @@ final class MirrorStreams {
     /** Sends the events that wait, and tells the last commit even without events. */
     void flushAll(LeaderCore core) {
         flush(core);
-        if (!untold.isEmpty()) {
-            send(untold, null, core);
+        if (!sessionsAwaitingCommit.isEmpty()) {
+            send(sessionsAwaitingCommit, null, core);
         }
     }
 
     private void send(List<MirrorSession> sessions, byte @Nullable [] sharedBody, LeaderCore core) {
-        ByteBuffer[] frame = new ByteBuffer[1 + parts.size()];
+        ByteBuffer[] frame = new ByteBuffer[1 + buffers.size()];
         for (int i = 1; i < frame.length; i++) {
-            frame[i] = parts.get(i - 1);
+            frame[i] = buffers.get(i - 1);
         }
-        InFlightBatches.Batch batch = new InFlightBatches.Batch(last, bytes, hasPersistent);
+        InFlightBatches.Batch batch = new InFlightBatches.Batch(lastEvent, bufferedBytes, hasPersistent);
         for (int i = 0; i < sessions.size(); i++) {
             MirrorSession session = sessions.get(i);
             if (links.isBound(session.node())
-                    && (events == 0
+                    && (eventCount == 0
                             ? !windows.isFull(session)
                             : windows.tryAdd(session, batch, !hasMerged && core.isNeeded(session.node())))) {
-                RecordWriter head = new RecordWriter(64);
-                ReplicaMessageCodec.writeEventsHead(head, core.epoch(), session.id(), core.committed(), events);
-                frame[0] = head.view();
+                RecordWriter header = new RecordWriter(64);
+                ReplicaMessageCodec.writeEventsHead(header, core.epoch(), session.id(), core.committed(), eventCount);
+                frame[0] = header.view();
                 links.send(session.node(), TrafficClass.LIVE, sharedBody, frame);
             }
         }
-        if (sessions.equals(untold)) {
-            untold = List.of();
+        if (sessions.equals(sessionsAwaitingCommit)) {
+            sessionsAwaitingCommit = List.of();
         }
-        parts.clear();
-        events = 0;
-        bytes = 0;
+        buffers.clear();
+        eventCount = 0;
+        bufferedBytes = 0;
         hasPersistent = false;
         hasMerged = false;
     }

@@ -19,28 +19,33 @@ import java.util.List;
  */
 final class Mirroring implements ReplicaOutput {
     /** More is answered at once, because the leader keeps events in memory until then. */
-    private static final int UNANSWERED_BYTES_MAX = 128 << 10;
+    private static final int MAX_UNACKED_BYTES = 128 << 10;
 
     private final ReplicaComponents replica;
     private final MirrorCore core;
 
-    private boolean isEnded;
+    private boolean isClosed;
 
     /** Whether all that came since the last answer went to the journal. */
     private boolean isAllJournalled = true;
 
-    private int events;
-    private long answeredRecords;
-    private long unansweredBytes;
+    private int journalledEventCount;
+    private long ackedRecordCount;
+    private long unackedBytes;
 
     /**
      * @param boot of this node's process
-     * @param lastHello the number of the last Hello that this replica sent in this boot, or 0
+     * @param lastHelloNumber the number of the last Hello that this replica sent in this boot, or 0
      */
-    Mirroring(ReplicaComponents replica, long boot, long lastHello) {
+    Mirroring(ReplicaComponents replica, long boot, long lastHelloNumber) {
         this.replica = replica;
-        this.core =
-                new MirrorCore(replica.context().self(), boot, replica.generation(), lastHello, replica.state(), this);
+        this.core = new MirrorCore(
+                replica.context().localNodeNumber(),
+                boot,
+                replica.generation(),
+                lastHelloNumber,
+                replica.state(),
+                this);
     }
 
     MirrorCore core() {
@@ -48,36 +53,36 @@ final class Mirroring implements ReplicaOutput {
     }
 
     /** Newer metadata, by which another node leads the queue, or none. */
-    void placement(ReplicaSet next) {
-        long epochBefore = core.epoch();
-        core.placement(next);
-        if (core.epoch() != epochBefore && next.leader() != ReplicaSet.NOBODY) {
-            PeerLink link = replica.context().link(next.leader());
+    void updatePlacement(ReplicaSet newPlacement) {
+        long previousEpoch = core.epoch();
+        core.updatePlacement(newPlacement);
+        if (core.epoch() != previousEpoch && newPlacement.leader() != ReplicaSet.NO_NODE) {
+            PeerLink link = replica.context().link(newPlacement.leader());
             if (link != null && link.isOpen()) {
-                replica.links().bind(link, next.leader());
-                core.connected(next.leader());
+                replica.links().bind(link, newPlacement.leader());
+                core.onConnected(newPlacement.leader());
             }
         }
     }
 
     /** Takes a message of another replica. */
-    void received(int node, ReplicaMessage message) {
+    void onMessage(int node, ReplicaMessage message) {
         if (message instanceof ReplicaMessage.ToMirror toMirror) {
-            fromLeader(node, toMirror);
+            onLeaderMessage(node, toMirror);
         }
     }
 
     /** The link to a node has ended. */
-    void disconnected(int node) {
+    void onDisconnected(int node) {
 
-        core.disconnected(node);
+        core.onDisconnected(node);
     }
 
-    private void fromLeader(int node, ReplicaMessage.ToMirror message) {
-        events = 0;
-        core.received(node, message);
+    private void onLeaderMessage(int node, ReplicaMessage.ToMirror message) {
+        journalledEventCount = 0;
+        core.onMessage(node, message);
         isAllJournalled &=
-                message instanceof ReplicaMessage.Events batch && batch.events().size() == events;
+                message instanceof ReplicaMessage.Events batch && batch.events().size() == journalledEventCount;
     }
 
     /**
@@ -86,12 +91,12 @@ final class Mirroring implements ReplicaOutput {
      */
     void endOfBatch() {
         if (!isAllJournalled
-                || unansweredBytes > UNANSWERED_BYTES_MAX
-                || !replica.disk().isSoonDurable()
-                || replica.disk().durableRecords() != answeredRecords) {
+                || unackedBytes > MAX_UNACKED_BYTES
+                || !replica.disk().isFsyncImminent()
+                || replica.disk().durableRecordCount() != ackedRecordCount) {
             isAllJournalled = true;
-            unansweredBytes = 0;
-            answeredRecords = replica.disk().durableRecords();
+            unackedBytes = 0;
+            ackedRecordCount = replica.disk().durableRecordCount();
             core.flush();
         }
     }
@@ -103,57 +108,57 @@ final class Mirroring implements ReplicaOutput {
     }
 
     /** This replica leads, or is closed. */
-    void end() {
-        isEnded = true;
+    void close() {
+        isClosed = true;
     }
 
     @Override
     public void append(ReplicaRecord record) {
         replica.disk().append(record);
         if (record instanceof ReplicaRecord.Queued) {
-            Message message = ReplicaRecordCodec.tail(record);
-            events++;
-            unansweredBytes += message == null ? 0 : message.memoryBytes();
+            Message message = ReplicaRecordCodec.messageOf(record);
+            journalledEventCount++;
+            unackedBytes += message == null ? 0 : message.memoryBytes();
         } else if (record instanceof ReplicaRecord.CutBegun) {
-            replica.context().found.cut(replica.generation());
+            replica.context().recoveredCounts.onMergeComplete(replica.generation());
         }
     }
 
     @Override
-    public void released(LiveMessage entry) {
-        replica.disk().released(entry);
+    public void onReleased(LiveMessage entry) {
+        replica.disk().onReleased(entry);
     }
 
     @Override
     public void send(int node, ReplicaMessage message) {
-        if (message instanceof ReplicaMessage.MergeResponse brought) {
+        if (message instanceof ReplicaMessage.MergeResponse mergeResponse) {
             replica.context()
-                    .found
-                    .brought(replica.generation(), brought.copies().size());
+                    .recoveredCounts
+                    .onSentForMerge(replica.generation(), mergeResponse.copies().size());
         }
         replica.links().send(node, message);
     }
 
     @Override
-    public void readForMerge(ReplicaMessage.SessionId session, IdRangeSet covered, List<LiveMessage> wanted) {
+    public void readForMerge(ReplicaMessage.SessionId session, IdRangeSet coveredIds, List<LiveMessage> messages) {
         PeerLink link = replica.links().link(core.leader());
         if (link == null) {
             return; // the session has ended with its link
         }
         SyncScheduler.Request request =
-                new SyncScheduler.Request(link, SyncScheduler.MERGE, BackfillReader.bytes(wanted));
+                new SyncScheduler.Request(link, SyncScheduler.MERGE_PRIORITY, BackfillReader.totalBytes(messages));
         replica.context()
-                .sync
+                .syncScheduler
                 .submit(
                         request,
                         permit -> replica.executor().execute(() -> {
-                            if (isEnded) {
+                            if (isClosed) {
                                 permit.release();
                                 return;
                             }
-                            BackfillReader.read(replica, wanted, permit, copies -> {
-                                if (!isEnded) {
-                                    core.bodiesRead(session, covered, copies);
+                            BackfillReader.read(replica, messages, permit, copies -> {
+                                if (!isClosed) {
+                                    core.onBodiesRead(session, coveredIds, copies);
                                 }
                             });
                         }));

@@ -21,22 +21,22 @@ final class NodeUpProposer {
     private final MetadataStore store;
     private final SerialExecutor executor;
     private final NodeRole role;
-    private final Runnable whenApplied;
-    private StartupReplicaReport arrival = StartupReplicaReport.WHOLE;
+    private final Runnable onApplied;
+    private StartupReplicaReport report = StartupReplicaReport.EMPTY;
     private boolean isProposing;
     private boolean isStopped;
 
-    /** @param whenApplied runs on the executor whenever a proposal finds that the node is up */
-    NodeUpProposer(MetadataStore store, SerialExecutor executor, NodeRole role, Runnable whenApplied) {
+    /** @param onApplied runs on the executor whenever a proposal finds that the node is up */
+    NodeUpProposer(MetadataStore store, SerialExecutor executor, NodeRole role, Runnable onApplied) {
         this.store = store;
         this.executor = executor;
         this.role = role;
-        this.whenApplied = whenApplied;
+        this.onApplied = onApplied;
     }
 
     /** Sets what the proposal says of the replicas. */
-    void tell(StartupReplicaReport told) {
-        arrival = told;
+    void setReport(StartupReplicaReport newReport) {
+        report = newReport;
     }
 
     /** Whether the image has this node as up, with this boot and this data directory. */
@@ -50,7 +50,7 @@ final class NodeUpProposer {
 
     void propose() {
         if (isApplied(store.cluster())) {
-            whenApplied.run();
+            onApplied.run();
             return;
         }
         if (isProposing || isStopped) {
@@ -58,20 +58,20 @@ final class NodeUpProposer {
         }
         isProposing = true;
         NodeName self = store.localNode();
-        ClusterNode known = store.cluster().node(self);
-        if (known != null && known.boot() == store.boot()) {
+        ClusterNode recordedNode = store.cluster().node(self);
+        if (recordedNode != null && recordedNode.boot() == store.boot()) {
             LOG.warn("the cluster had marked this node as down; asking to be marked as up again");
         } else {
             LOG.info("asking the cluster to mark {} as up (boot {})", self, store.boot());
         }
-        store.propose(arrival.command(store, role))
-                .whenComplete((outcome, failure) -> executor.execute(this::answered));
+        store.propose(report.toCommand(store, role))
+                .whenComplete((outcome, failure) -> executor.execute(this::onProposalComplete));
     }
 
-    private void answered() {
+    private void onProposalComplete() {
         isProposing = false;
         if (isApplied(store.cluster())) {
-            whenApplied.run();
+            onApplied.run();
         } else {
             executor.schedule(this::propose, RETRY_NANOS);
         }

@@ -6,6 +6,6 @@ import io.leveret.node.runtime.SerialExecutor;
 /** Sends the answers of leaders on this node to the origin of a channel, on this node or another. */
 @FunctionalInterface
 public interface OriginSink {
-    /** @param from the queue's executor, which is calling */
-    void toOrigin(long incarnation, SerialExecutor from, OriginMessage.ToOrigin message);
+    /** @param queueExecutor the queue's executor, which is calling */
+    void sendToOrigin(long incarnation, SerialExecutor queueExecutor, OriginMessage.ToOrigin message);
 }

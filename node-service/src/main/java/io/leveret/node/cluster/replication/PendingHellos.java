@@ -12,33 +12,35 @@ import org.jspecify.annotations.Nullable;
  * Hello would be repeated only at a tick. Owned by the queue's executor. Bound: one for each peer.
  */
 final class PendingHellos {
-    private final Map<Integer, ReplicaMessage.Hello> byNode = new HashMap<>();
+    private final Map<Integer, ReplicaMessage.Hello> hellosByNode = new HashMap<>();
 
     void put(int node, ReplicaMessage.Hello hello) {
-        byNode.put(node, hello);
+        hellosByNode.put(node, hello);
     }
 
     /** The link to a node has ended. */
-    void forget(int node) {
-        byNode.remove(node);
+    void remove(int node) {
+        hellosByNode.remove(node);
     }
 
     /** Passes on those that the placement explains. @param leader null unless this replica leads */
-    void passTo(@Nullable LeaderCore leader, ReplicaSet placement) {
-        Map.copyOf(byNode).forEach((node, hello) -> {
+    void deliverTo(@Nullable LeaderCore leader, ReplicaSet placement) {
+        Map.copyOf(hellosByNode).forEach((node, hello) -> {
             if (hello.epoch() < placement.epoch()) {
-                byNode.remove(node);
-            } else if (leader != null && hello.epoch() == placement.epoch() && isRecorded(node, hello, placement)) {
-                byNode.remove(node);
-                leader.received(node, hello);
+                hellosByNode.remove(node);
+            } else if (leader != null
+                    && hello.epoch() == placement.epoch()
+                    && matchesPlacement(node, hello, placement)) {
+                hellosByNode.remove(node);
+                leader.onMessage(node, hello);
             }
         });
     }
 
-    private static boolean isRecorded(int node, ReplicaMessage.Hello hello, ReplicaSet placement) {
-        ReplicaSet.Replica recorded = placement.replica(node);
-        return recorded != null
-                && recorded.boot() == hello.session().boot()
-                && recorded.generation() == hello.session().generation();
+    private static boolean matchesPlacement(int node, ReplicaMessage.Hello hello, ReplicaSet placement) {
+        ReplicaSet.Replica replica = placement.replica(node);
+        return replica != null
+                && replica.boot() == hello.session().boot()
+                && replica.generation() == hello.session().generation();
     }
 }

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * leadership has moved.
  */
 final class PlannedMoveRequests {
-    private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+    private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ReplicaRegistry replicas;
     private final MetadataStore store;
@@ -30,42 +30,42 @@ final class PlannedMoveRequests {
             ReplicaRegistry replicas, MetadataStore store, PeerTransport transport, SerialExecutor executor) {
         this.replicas = replicas;
         this.store = store;
-        this.requests = PeerRequests.register(transport, PeerServiceId.PLANNED_MOVES, executor, this::asked);
+        this.requests = PeerRequests.register(transport, PeerServiceId.PLANNED_MOVES, executor, this::handleRequest);
     }
 
     /** Asks the leader of the step's epoch, if this node knows it. Any thread; may be repeated. */
-    void ask(ClusterCommand.Move.Step step) {
+    void requestMove(ClusterCommand.Move.Step step) {
         QueuePlacement placement = store.cluster().placement(step.incarnation());
         NodeName leader = placement == null || placement.epoch() != step.epoch() ? null : placement.leader();
         if (leader == null) {
             return;
         }
         if (leader.equals(store.localNode())) {
-            move(step.incarnation(), step.epoch(), step.to());
+            startLocalMove(step.incarnation(), step.epoch(), step.to());
             return;
         }
-        byte[] name = step.to().value().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer question = ByteBuffer.allocate(16 + name.length)
+        byte[] nameBytes = step.to().value().getBytes(StandardCharsets.UTF_8);
+        ByteBuffer request = ByteBuffer.allocate(16 + nameBytes.length)
                 .putLong(step.incarnation())
                 .putLong(step.epoch())
-                .put(name)
+                .put(nameBytes)
                 .flip();
-        requests.ask(leader, question, ANSWER_NANOS_MAX);
+        requests.request(leader, request, REQUEST_TIMEOUT_NANOS);
     }
 
-    private void move(long incarnation, long epoch, NodeName to) {
+    private void startLocalMove(long incarnation, long epoch, NodeName target) {
         LocalReplica replica = replicas.find(incarnation);
         if (replica != null) {
-            replica.executor().execute(() -> replica.moveTo(to, epoch));
+            replica.executor().execute(() -> replica.moveLeadershipTo(target, epoch));
         }
     }
 
-    private CompletionStage<ByteBuffer> asked(NodeName asker, ByteBuffer question) {
-        long incarnation = question.getLong();
-        long epoch = question.getLong();
-        byte[] name = new byte[question.remaining()];
-        question.get(name);
-        move(incarnation, epoch, new NodeName(new String(name, StandardCharsets.UTF_8)));
+    private CompletionStage<ByteBuffer> handleRequest(NodeName sender, ByteBuffer request) {
+        long incarnation = request.getLong();
+        long epoch = request.getLong();
+        byte[] nameBytes = new byte[request.remaining()];
+        request.get(nameBytes);
+        startLocalMove(incarnation, epoch, new NodeName(new String(nameBytes, StandardCharsets.UTF_8)));
         return CompletableFuture.completedFuture(ByteBuffer.allocate(0));
     }
 }

@@ -28,13 +28,13 @@ import org.slf4j.LoggerFactory;
 final class ProposalBatcher {
     private static final Logger LOG = LoggerFactory.getLogger(ProposalBatcher.class);
     /** The steps of one command. A log entry could hold many more. */
-    private static final int STEPS_MAX = 2_000;
+    private static final int MAX_STEPS = 2_000;
 
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final MetadataStore store;
     private final SerialExecutor executor;
-    private final InSyncShrinkLogger late;
+    private final InSyncShrinkLogger shrinkLogger;
     private final Batch<ClusterCommand.Open.Step> opens;
     private final Batch<ClusterCommand.Join.Step> joins;
     private final Batch<ClusterCommand.Shrink.Step> shrinks;
@@ -47,7 +47,7 @@ final class ProposalBatcher {
     ProposalBatcher(MetadataStore store, SerialExecutor executor) {
         this.store = store;
         this.executor = executor;
-        late = new InSyncShrinkLogger(executor, LOG::warn);
+        shrinkLogger = new InSyncShrinkLogger(executor, LOG::warn);
         opens = new Batch<>(
                 ClusterCommand.Open::new,
                 ClusterCommand.Open.Step::incarnation,
@@ -59,7 +59,7 @@ final class ProposalBatcher {
                         && placement.version() == step.version()
                         && !placement.isInSync(step.node()));
         shrinks = new Batch<>(
-                this::shrinking,
+                this::createShrinkCommand,
                 ClusterCommand.Shrink.Step::incarnation,
                 (placement, step) -> placement.epoch() == step.epoch() && placement.isInSync(step.node()));
         merges = new Batch<>(
@@ -88,12 +88,12 @@ final class ProposalBatcher {
                 ClusterCommand.Expire::new, ClusterCommand.Expire.Step::incarnation, (placement, step) -> false);
     }
 
-    private ClusterCommand shrinking(List<ClusterCommand.Shrink.Step> steps) {
+    private ClusterCommand createShrinkCommand(List<ClusterCommand.Shrink.Step> steps) {
         ClusterImage image = store.cluster();
-        for (ClusterCommand.Shrink.Step each : steps) {
-            QueuePlacement placement = image.placement(each.incarnation());
+        for (ClusterCommand.Shrink.Step step : steps) {
+            QueuePlacement placement = image.placement(step.incarnation());
             if (placement != null) {
-                late.add(each.node(), placement.queue());
+                shrinkLogger.add(step.node(), placement.queue());
             }
         }
         return new ClusterCommand.Shrink(steps);
@@ -116,8 +116,8 @@ final class ProposalBatcher {
         merges.add(new ClusterCommand.MergeDone.Step(incarnation, node, epoch, version));
     }
 
-    void move(long incarnation, NodeName to, long epoch, long version) {
-        moves.add(new ClusterCommand.Move.Step(incarnation, to, epoch, version));
+    void move(long incarnation, NodeName target, long epoch, long version) {
+        moves.add(new ClusterCommand.Move.Step(incarnation, target, epoch, version));
     }
 
     /** A fault has broken the replica on a node. The queue's leader proposes this, for itself or for a mirror. */
@@ -140,62 +140,62 @@ final class ProposalBatcher {
 
     /** Steps of one kind. */
     private final class Batch<S> {
-        private final Function<List<S>, ClusterCommand> command;
-        private final ToLongFunction<S> incarnation;
-        private final BiPredicate<QueuePlacement, S> isWanted;
-        private final Set<S> collected = new LinkedHashSet<>();
-        private final Set<S> proposed = new LinkedHashSet<>();
-        private boolean isDue;
+        private final Function<List<S>, ClusterCommand> commandFactory;
+        private final ToLongFunction<S> incarnationOf;
+        private final BiPredicate<QueuePlacement, S> isStillNeeded;
+        private final Set<S> pending = new LinkedHashSet<>();
+        private final Set<S> inFlight = new LinkedHashSet<>();
+        private boolean isScheduled;
 
         Batch(
-                Function<List<S>, ClusterCommand> command,
-                ToLongFunction<S> incarnation,
-                BiPredicate<QueuePlacement, S> isWanted) {
-            this.command = command;
-            this.incarnation = incarnation;
-            this.isWanted = isWanted;
+                Function<List<S>, ClusterCommand> commandFactory,
+                ToLongFunction<S> incarnationOf,
+                BiPredicate<QueuePlacement, S> isStillNeeded) {
+            this.commandFactory = commandFactory;
+            this.incarnationOf = incarnationOf;
+            this.isStillNeeded = isStillNeeded;
         }
 
         void add(S step) {
             executor.execute(() -> {
-                if (!proposed.contains(step) && collected.add(step)) {
-                    plan();
+                if (!inFlight.contains(step) && pending.add(step)) {
+                    schedule();
                 }
             });
         }
 
-        private void plan() {
-            if (!isDue) {
-                isDue = true;
+        private void schedule() {
+            if (!isScheduled) {
+                isScheduled = true;
                 // One batch later: the same metadata change makes other replicas add their steps, too.
                 executor.atEndOfBatch(() -> executor.execute(this::propose));
             }
         }
 
         private void propose() {
-            isDue = false;
-            List<S> steps = collected.stream().limit(STEPS_MAX).toList();
-            steps.forEach(collected::remove);
+            isScheduled = false;
+            List<S> steps = pending.stream().limit(MAX_STEPS).toList();
+            steps.forEach(pending::remove);
             if (steps.isEmpty()) {
                 return;
             }
-            proposed.addAll(steps);
-            ClusterCommand proposal = command.apply(steps);
+            inFlight.addAll(steps);
+            ClusterCommand proposal = commandFactory.apply(steps);
             LOG.debug("proposing {}", proposal);
             store.propose(proposal)
-                    .whenComplete(
-                            (outcome, failure) -> executor.execute(() -> answered(steps, proposal, outcome, failure)));
-            if (!collected.isEmpty()) {
-                plan();
+                    .whenComplete((outcome, failure) ->
+                            executor.execute(() -> onProposalComplete(steps, proposal, outcome, failure)));
+            if (!pending.isEmpty()) {
+                schedule();
             }
         }
 
-        private void answered(List<S> steps, ClusterCommand proposal, Outcome outcome, Throwable failure) {
+        private void onProposalComplete(List<S> steps, ClusterCommand proposal, Outcome outcome, Throwable failure) {
             if (failure != null) {
                 LOG.debug("no response to {}: {}", proposal, Causes.describe(failure));
-                executor.schedule(() -> again(steps), AGAIN_NANOS);
+                executor.schedule(() -> retry(steps), RETRY_DELAY_NANOS);
             } else {
-                steps.forEach(proposed::remove);
+                steps.forEach(inFlight::remove);
                 if (outcome.isRefused()) {
                     LOG.debug(
                             "refused: {}: {}",
@@ -205,13 +205,13 @@ final class ProposalBatcher {
             }
         }
 
-        private void again(List<S> steps) {
-            steps.forEach(proposed::remove);
+        private void retry(List<S> steps) {
+            steps.forEach(inFlight::remove);
             ClusterImage image = store.cluster();
             for (S each : steps) {
-                QueuePlacement placement = image.placement(incarnation.applyAsLong(each));
-                if (placement != null && isWanted.test(placement, each) && collected.add(each)) {
-                    plan();
+                QueuePlacement placement = image.placement(incarnationOf.applyAsLong(each));
+                if (placement != null && isStillNeeded.test(placement, each) && pending.add(each)) {
+                    schedule();
                 }
             }
         }

@@ -33,126 +33,141 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Takes the calls of a replication link to the leaders of their queues, with one request for each node. Any thread. Bound:
- * about {@link #NODE_BYTES} of messages for each node and request.
+ * about {@link #MAX_BYTES_PER_NODE} of messages for each node and request.
  */
 public final class QueueCopyDispatcher {
-    private static final long NODE_BYTES = 2 << 20;
-    private static final long ANSWER_SECONDS_MAX = 10;
+    private static final long MAX_BYTES_PER_NODE = 2 << 20;
+    private static final long TIMEOUT_SECONDS = 10;
 
     /** A call for one leadership, so that a replaced leader cannot answer. */
-    private record EpochRequest(long incarnation, long epoch, QueueCopyRequest call) {}
+    private record EpochRequest(long incarnation, long epoch, QueueCopyRequest request) {}
 
     private final NodeName self;
     private final LocalReplicas replicas;
-    private final PeerRequests requests;
-    private final Executor checksums;
+    private final PeerRequests peerRequests;
+    private final Executor checksumExecutor;
 
-    /** @param checksums computes them, off the event loops */
+    /** @param checksumExecutor computes them, off the event loops */
     public QueueCopyDispatcher(
             NodeName self,
             LocalReplicas replicas,
             PeerTransport transport,
             SerialExecutor executor,
-            Executor checksums) {
-        this.checksums = checksums;
+            Executor checksumExecutor) {
+        this.checksumExecutor = checksumExecutor;
         this.self = self;
         this.replicas = replicas;
-        this.requests = PeerRequests.register(transport, PeerServiceId.COPIES, executor, this::asked);
+        this.peerRequests = PeerRequests.register(transport, PeerServiceId.COPIES, executor, this::handleRequest);
     }
 
     /**
-     * @param isTaking whether pulls may bring messages
+     * @param includeMessages whether pulls may bring messages
      * @return an answer for each call; the stage does not fail
      */
-    public CompletableFuture<List<QueueCopyResponse>> ask(
-            ClusterImage image, VhostName vhost, List<QueueCopyRequest.Addressed> calls, boolean isTaking) {
-        QueueCopyResponse[] answers = new QueueCopyResponse[calls.size()];
-        Map<NodeName, Map<Integer, EpochRequest>> byNode = new HashMap<>();
-        for (int at = 0; at < answers.length; at++) {
-            QueuePlacement queue =
-                    image.placement(new QueueName(vhost, calls.get(at).queue()));
-            NodeName leader = queue == null ? null : queue.leader();
-            if (queue == null || leader == null) {
-                answers[at] = new QueueCopyResponse.Refused(queue == null ? "it does not exist" : "it has no leader");
+    public CompletableFuture<List<QueueCopyResponse>> dispatch(
+            ClusterImage image,
+            VhostName vhost,
+            List<QueueCopyRequest.Addressed> copyRequests,
+            boolean includeMessages) {
+        QueueCopyResponse[] responses = new QueueCopyResponse[copyRequests.size()];
+        Map<NodeName, Map<Integer, EpochRequest>> requestsByNode = new HashMap<>();
+        for (int index = 0; index < responses.length; index++) {
+            QueuePlacement placement =
+                    image.placement(new QueueName(vhost, copyRequests.get(index).queue()));
+            NodeName leader = placement == null ? null : placement.leader();
+            if (placement == null || leader == null) {
+                responses[index] =
+                        new QueueCopyResponse.Refused(placement == null ? "it does not exist" : "it has no leader");
             } else {
-                byNode.computeIfAbsent(leader, node -> new LinkedHashMap<>())
+                requestsByNode
+                        .computeIfAbsent(leader, node -> new LinkedHashMap<>())
                         .put(
-                                at,
+                                index,
                                 new EpochRequest(
-                                        queue.incarnation(),
-                                        queue.epoch(),
-                                        calls.get(at).call()));
+                                        placement.incarnation(),
+                                        placement.epoch(),
+                                        copyRequests.get(index).request()));
             }
         }
-        List<CompletableFuture<?>> asked = new ArrayList<>();
-        byNode.forEach((node, bound) -> {
-            List<EpochRequest> list = List.copyOf(bound.values());
-            asked.add((node.equals(self) ? askHere(list, isTaking) : askThere(node, list, isTaking)).thenAccept(all -> {
-                Iterator<QueueCopyResponse> next = all.iterator();
-                bound.keySet().forEach(at -> answers[at] = next.next());
-            }));
+        List<CompletableFuture<?>> futures = new ArrayList<>();
+        requestsByNode.forEach((node, nodeRequests) -> {
+            List<EpochRequest> batch = List.copyOf(nodeRequests.values());
+            futures.add((node.equals(self)
+                            ? dispatchLocally(batch, includeMessages)
+                            : dispatchRemotely(node, batch, includeMessages))
+                    .thenAccept(nodeResponses -> {
+                        Iterator<QueueCopyResponse> iterator = nodeResponses.iterator();
+                        nodeRequests.keySet().forEach(index -> responses[index] = iterator.next());
+                    }));
         });
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenApply(done -> List.of(answers));
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .thenApply(ignored -> List.of(responses));
     }
 
-    private CompletableFuture<List<QueueCopyResponse>> askHere(List<EpochRequest> calls, boolean isTaking) {
-        AtomicLong budget = new AtomicLong(isTaking ? NODE_BYTES : 0);
-        List<CompletableFuture<QueueCopyResponse>> answers =
-                calls.stream().map(each -> askLeader(each, budget)).toList();
-        QueueCopyResponse late = new QueueCopyResponse.Refused(
-                Causes.timedOut("request to its leader on " + self, Duration.ofSeconds(ANSWER_SECONDS_MAX)));
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
-                .handle((done, timeout) ->
-                        answers.stream().map(each -> each.getNow(late)).toList());
+    private CompletableFuture<List<QueueCopyResponse>> dispatchLocally(
+            List<EpochRequest> copyRequests, boolean includeMessages) {
+        AtomicLong budget = new AtomicLong(includeMessages ? MAX_BYTES_PER_NODE : 0);
+        List<CompletableFuture<QueueCopyResponse>> responses = copyRequests.stream()
+                .map(request -> dispatchToLeader(request, budget))
+                .toList();
+        QueueCopyResponse timeoutResponse = new QueueCopyResponse.Refused(
+                Causes.timedOut("request to its leader on " + self, Duration.ofSeconds(TIMEOUT_SECONDS)));
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .handle((ignored, timeout) -> responses.stream()
+                        .map(future -> future.getNow(timeoutResponse))
+                        .toList());
     }
 
-    private CompletableFuture<QueueCopyResponse> askLeader(EpochRequest bound, AtomicLong budget) {
-        QueueCopyResponse moved = new QueueCopyResponse.Refused("its leader is changing");
-        LocalReplica replica = replicas.replica(bound.incarnation);
+    private CompletableFuture<QueueCopyResponse> dispatchToLeader(EpochRequest epochRequest, AtomicLong budget) {
+        QueueCopyResponse leaderChanging = new QueueCopyResponse.Refused("its leader is changing");
+        LocalReplica replica = replicas.replica(epochRequest.incarnation);
         if (replica == null) {
-            return CompletableFuture.completedFuture(moved);
+            return CompletableFuture.completedFuture(leaderChanging);
         }
-        CompletableFuture<QueueCopyResponse> answer = new CompletableFuture<>();
+        CompletableFuture<QueueCopyResponse> response = new CompletableFuture<>();
         replica.executor().execute(() -> {
-            Leadership leading = replica.leading(bound.epoch);
-            String fault = replica.outOfService();
-            if (leading == null) {
-                answer.complete(fault == null ? moved : new QueueCopyResponse.Refused(fault));
-            } else if (bound.call instanceof QueueCopyRequest.Checksum checksum) {
-                leading.checksums(checksum.ids(), checksums, answer::complete);
+            Leadership leadership = replica.leadership(epochRequest.epoch);
+            String failureReason = replica.unavailableReason();
+            if (leadership == null) {
+                response.complete(
+                        failureReason == null ? leaderChanging : new QueueCopyResponse.Refused(failureReason));
+            } else if (epochRequest.request instanceof QueueCopyRequest.Checksum checksum) {
+                leadership.computeChecksums(checksum.ids(), checksumExecutor, response::complete);
             } else {
-                leading.copy(bound.call, budget, answer::complete);
+                leadership.handleCopyRequest(epochRequest.request, budget, response::complete);
             }
         });
-        return answer;
+        return response;
     }
 
-    private CompletableFuture<List<QueueCopyResponse>> askThere(
-            NodeName node, List<EpochRequest> calls, boolean isTaking) {
+    private CompletableFuture<List<QueueCopyResponse>> dispatchRemotely(
+            NodeName node, List<EpochRequest> copyRequests, boolean includeMessages) {
         RecordWriter out = new RecordWriter();
-        out.putFlag(isTaking);
-        out.putList(calls, (to, each) -> {
-            to.putVar(each.incarnation);
-            to.putVar(each.epoch);
-            QueueCopyCodec.write(to, each.call);
+        out.putFlag(includeMessages);
+        out.putList(copyRequests, (writer, request) -> {
+            writer.putVarint(request.incarnation);
+            writer.putVarint(request.epoch);
+            QueueCopyCodec.write(writer, request.request);
         });
-        return requests.ask(node, out.view(), TimeUnit.SECONDS.toNanos(ANSWER_SECONDS_MAX + 1))
-                .thenApply(answer -> answer instanceof PeerResponse.Success answered
-                        ? reader(answered.payload()).getList(QueueCopyCodec::readAnswer)
+        return peerRequests
+                .request(node, out.view(), TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS + 1))
+                .thenApply(response -> response instanceof PeerResponse.Success success
+                        ? reader(success.payload()).getList(QueueCopyCodec::readResponse)
                         : Collections.<QueueCopyResponse>nCopies(
-                                calls.size(), new QueueCopyResponse.Refused("no response from its leader on " + node)))
+                                copyRequests.size(),
+                                new QueueCopyResponse.Refused("no response from its leader on " + node)))
                 .toCompletableFuture();
     }
 
-    private CompletionStage<ByteBuffer> asked(NodeName asker, ByteBuffer question) {
-        RecordReader in = reader(question);
-        boolean isTaking = in.getFlag();
-        List<EpochRequest> calls =
-                in.getList(from -> new EpochRequest(from.getVar(), from.getVar(), QueueCopyCodec.readCall(from)));
-        return askHere(calls, isTaking).thenApply(answers -> {
+    private CompletionStage<ByteBuffer> handleRequest(NodeName sender, ByteBuffer message) {
+        RecordReader in = reader(message);
+        boolean includeMessages = in.getFlag();
+        List<EpochRequest> copyRequests = in.getList(entryReader -> new EpochRequest(
+                entryReader.getVarint(), entryReader.getVarint(), QueueCopyCodec.readRequest(entryReader)));
+        return dispatchLocally(copyRequests, includeMessages).thenApply(responses -> {
             RecordWriter out = new RecordWriter();
-            out.putList(answers, QueueCopyCodec::write);
+            out.putList(responses, QueueCopyCodec::write);
             return out.view();
         });
     }

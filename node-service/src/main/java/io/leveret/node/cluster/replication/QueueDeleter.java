@@ -16,7 +16,7 @@ final class QueueDeleter implements AutoDelete.Host {
     private static final Logger LOG = LoggerFactory.getLogger(QueueDeleter.class);
 
     /** Longer than the store retries a proposal. */
-    private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long PROPOSAL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final ReplicaComponents replica;
     private final ReplicaContext context;
@@ -25,7 +25,7 @@ final class QueueDeleter implements AutoDelete.Host {
     private boolean isCheckingExpiry;
     private boolean isDeleting;
     /** Set while a proposed expiry may still be applied. */
-    private @Nullable Cancellable expiry;
+    private @Nullable Cancellable expiryTimer;
 
     private boolean isClosed;
 
@@ -38,7 +38,7 @@ final class QueueDeleter implements AutoDelete.Host {
 
     /** Whether the deletion has been proposed. */
     boolean isDeleting() {
-        return isDeleting || expiry != null;
+        return isDeleting || expiryTimer != null;
     }
 
     /** The leader has seen no use for the expiry time. */
@@ -51,7 +51,7 @@ final class QueueDeleter implements AutoDelete.Host {
             isCheckingExpiry = false;
             if (idleNanos != UsageSource.UNKNOWN && queue.confirmExpiry(Math.max(0, idleNanos))) {
                 LOG.info("deleting queue {}: it was unused for longer than its expiry (x-expires)", replica.name());
-                context.deletions.expect(replica.incarnation(), DeletionLog.Cause.EXPIRED);
+                context.deletionLog.expect(replica.incarnation(), DeletionLog.Cause.EXPIRED);
                 proposeExpiry();
             }
         });
@@ -59,8 +59,8 @@ final class QueueDeleter implements AutoDelete.Host {
 
     /** If the proposal fails, the queue returns to service, and must expire again before it is deleted. */
     private void proposeExpiry() {
-        context.proposals.expire(replica.incarnation(), epoch);
-        expiry = replica.executor().schedule(() -> expiry = null, PROPOSAL_NANOS);
+        context.proposalBatcher.expire(replica.incarnation(), epoch);
+        expiryTimer = replica.executor().schedule(() -> expiryTimer = null, PROPOSAL_TIMEOUT_NANOS);
     }
 
     @Override
@@ -70,7 +70,7 @@ final class QueueDeleter implements AutoDelete.Host {
 
     @Override
     public void queryUsage(LongConsumer callback) {
-        context.usage()
+        context.usageSource()
                 .idleNanos(replica.incarnation())
                 .thenAccept(idleNanos -> replica.executor().execute(() -> {
                     if (!isClosed) {
@@ -82,17 +82,17 @@ final class QueueDeleter implements AutoDelete.Host {
     @Override
     public void delete(boolean hasWaited) {
         if (hasWaited) {
-            context.deletions.expect(replica.incarnation(), DeletionLog.Cause.CONSUMERS_LOST);
+            context.deletionLog.expect(replica.incarnation(), DeletionLog.Cause.CONSUMERS_LOST);
         }
         isDeleting = true;
-        context.proposals.delete(replica.incarnation(), epoch);
+        context.proposalBatcher.delete(replica.incarnation(), epoch);
     }
 
     void close() {
         isClosed = true;
-        if (expiry != null) {
-            expiry.cancel();
+        if (expiryTimer != null) {
+            expiryTimer.cancel();
         }
-        context.deletions.cancel(replica.incarnation());
+        context.deletionLog.cancel(replica.incarnation());
     }
 }

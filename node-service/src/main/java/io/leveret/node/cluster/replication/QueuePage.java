@@ -27,9 +27,9 @@ public record QueuePage(
         List<SavedMessage> messages, @Nullable Cursor next) {
     public static final String LEADER_CHANGED = "its leader changed while it was read";
 
-    private static final int MESSAGES_MAX = 256;
+    private static final int MAX_MESSAGES = 256;
     /** A page ends before it has more, unless its only message is larger. */
-    private static final int BYTES_MAX = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     /**
      * How far a reader has come.
@@ -39,8 +39,9 @@ public record QueuePage(
      */
     public record Cursor(long incarnation, long epoch, MessageId after, MessageId until) {
         /** Before the first message of a queue. */
-        public static Cursor first(QueuePlacement queue) {
-            return new Cursor(queue.incarnation(), queue.epoch(), MessageId.ZERO, new MessageId(Long.MAX_VALUE, 0));
+        public static Cursor first(QueuePlacement placement) {
+            return new Cursor(
+                    placement.incarnation(), placement.epoch(), MessageId.ZERO, new MessageId(Long.MAX_VALUE, 0));
         }
     }
 
@@ -49,55 +50,55 @@ public record QueuePage(
         return replica == null
                 ? CompletableFuture.failedFuture(leaderChanged())
                 : CompletableFuture.completedFuture(cursor)
-                        .thenComposeAsync(from -> readInside(replica, from), replica.executor());
+                        .thenComposeAsync(start -> readOnExecutor(replica, start), replica.executor());
     }
 
-    private static CompletionStage<QueuePage> readInside(LocalReplica replica, Cursor from) {
-        LiveMessages live = live(replica, from);
-        MessageId until = Collections.min(List.of(from.until, replica.state().end()));
-        List<LiveMessage> wanted = new ArrayList<>();
+    private static CompletionStage<QueuePage> readOnExecutor(LocalReplica replica, Cursor start) {
+        LiveMessages live = liveMessages(replica, start);
+        MessageId until = Collections.min(List.of(start.until, replica.state().end()));
+        List<LiveMessage> selected = new ArrayList<>();
         long bytes = 0;
-        for (LiveMessage each = live.next(from.after);
-                each != null && each.id().compareTo(until) <= 0;
-                each = live.next(each.id())) {
-            bytes += each.bytes();
-            if (wanted.size() == MESSAGES_MAX || (bytes > BYTES_MAX && !wanted.isEmpty())) {
+        for (LiveMessage message = live.next(start.after);
+                message != null && message.id().compareTo(until) <= 0;
+                message = live.next(message.id())) {
+            bytes += message.bytes();
+            if (selected.size() == MAX_MESSAGES || (bytes > MAX_BYTES && !selected.isEmpty())) {
                 break;
             }
-            wanted.add(each);
+            selected.add(message);
         }
-        if (wanted.isEmpty()) {
+        if (selected.isEmpty()) {
             return CompletableFuture.completedFuture(new QueuePage(List.of(), null));
         }
-        CompletionStage<List<MessageCopy>> read = replica.parts().readReserved(wanted);
-        Cursor bounded = new Cursor(from.incarnation, from.epoch, from.after, until);
-        return read.thenApply(copies -> of(wanted, copies, live(replica, from), bounded));
+        CompletionStage<List<MessageCopy>> pendingRead = replica.components().readWithReservation(selected);
+        Cursor boundedCursor = new Cursor(start.incarnation, start.epoch, start.after, until);
+        return pendingRead.thenApply(copies -> of(selected, copies, liveMessages(replica, start), boundedCursor));
     }
 
     /** A message that the journal has moved during the read ends the page, so that the next page reads it again. */
-    private static QueuePage of(List<LiveMessage> wanted, List<MessageCopy> copies, LiveMessages live, Cursor from) {
-        Map<MessageId, Message> found =
+    private static QueuePage of(List<LiveMessage> selected, List<MessageCopy> copies, LiveMessages live, Cursor start) {
+        Map<MessageId, Message> messagesById =
                 copies.stream().collect(Collectors.toMap(MessageCopy::id, MessageCopy::message));
         List<SavedMessage> messages = new ArrayList<>();
-        MessageId after = from.after;
-        for (LiveMessage each : wanted) {
-            Message message = found.get(each.id());
-            LiveMessage now = live.get(each.id());
+        MessageId lastId = start.after;
+        for (LiveMessage each : selected) {
+            Message message = messagesById.get(each.id());
+            LiveMessage current = live.get(each.id());
             if (message != null) {
                 messages.add(new SavedMessage(message, each.expiresAtMillis()));
-            } else if (now != null && now.position() != each.position()) {
+            } else if (current != null && current.position() != each.position()) {
                 break;
-            } else if (now != null) {
+            } else if (current != null) {
                 throw new QueueUnavailableException(
                         "message " + each.id() + " cannot be read from the disk of its leader");
             }
-            after = each.id();
+            lastId = each.id();
         }
-        return new QueuePage(messages, new Cursor(from.incarnation, from.epoch, after, from.until));
+        return new QueuePage(messages, new Cursor(start.incarnation, start.epoch, lastId, start.until));
     }
 
-    private static LiveMessages live(LocalReplica replica, Cursor cursor) {
-        if (replica.leading(cursor.epoch) == null) {
+    private static LiveMessages liveMessages(LocalReplica replica, Cursor cursor) {
+        if (replica.leadership(cursor.epoch) == null) {
             throw leaderChanged();
         }
         return replica.state().queue().live();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The settings of a queue that follow from its arguments and its policy. */
 record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLazy, QueueMode mode) {
     /** The same in a vhost with this role. */
-    QueuePolicy in(VhostReplicationState.Role role) {
+    QueuePolicy withRole(VhostReplicationState.Role role) {
         return new QueuePolicy(queue, replication, isLazy, modeOf(role));
     }
 
@@ -25,11 +25,12 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
         };
     }
 
-    /** @param nodes the number of nodes that hold queues, running or not */
-    static QueuePolicy of(QueueDefinition definition, EffectivePolicy policy, ReplicationSettings settings, int nodes) {
+    /** @param dataNodeCount the number of nodes that hold queues, running or not */
+    static QueuePolicy of(
+            QueueDefinition definition, EffectivePolicy policy, ReplicationSettings settings, int dataNodeCount) {
         return new QueuePolicy(
                 QueueSettings.of(definition, policy.definition()),
-                leaderSettings(definition, policy.mirroring(), settings, nodes),
+                leaderSettings(definition, policy.mirroring(), settings, dataNodeCount),
                 isLazy(definition, policy),
                 QueueMode.SERVING);
     }
@@ -39,23 +40,26 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
     }
 
     private static LeaderSettings leaderSettings(
-            QueueDefinition definition, @Nullable MirroringPolicy mirroring, ReplicationSettings settings, int nodes) {
-        LeaderSettings otherwise = LeaderSettings.DEFAULT;
+            QueueDefinition definition,
+            @Nullable MirroringPolicy mirroring,
+            ReplicationSettings settings,
+            int dataNodeCount) {
+        LeaderSettings defaults = LeaderSettings.DEFAULT;
         if (mirroring == null) {
             return new LeaderSettings(
                     1,
                     false,
                     true,
-                    otherwise.syncBatchMessages(),
-                    otherwise.syncBatchBytes(),
+                    defaults.syncBatchMessages(),
+                    defaults.syncBatchBytes(),
                     settings.mirrorDeadlineNanos());
         }
         return new LeaderSettings(
-                mirroring.neededInSync(definition.isQuorum(), nodes),
+                mirroring.neededInSync(definition.isQuorum(), dataNodeCount),
                 definition.isQuorum(),
                 mirroring.isSyncAutomatic(),
-                mirroring.syncBatchSize() > 0 ? mirroring.syncBatchSize() : otherwise.syncBatchMessages(),
-                otherwise.syncBatchBytes(),
+                mirroring.syncBatchSize() > 0 ? mirroring.syncBatchSize() : defaults.syncBatchMessages(),
+                defaults.syncBatchBytes(),
                 settings.mirrorDeadlineNanos());
     }
 }

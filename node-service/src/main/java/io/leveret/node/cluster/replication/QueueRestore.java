@@ -18,16 +18,16 @@ public final class QueueRestore {
         if (replica == null) {
             return CompletableFuture.failedFuture(RestoreHandler.leaderChanged());
         }
-        CompletableFuture<RestorePage.Progress> answer = new CompletableFuture<>();
+        CompletableFuture<RestorePage.Progress> future = new CompletableFuture<>();
         // A plain task, so that a fault in it takes the replica out of service as any other does.
         replica.executor().execute(() -> {
-            Leadership leading = replica.leading(epoch);
-            if (leading == null) {
-                answer.completeExceptionally(RestoreHandler.leaderChanged());
+            Leadership leadership = replica.leadership(epoch);
+            if (leadership == null) {
+                future.completeExceptionally(RestoreHandler.leaderChanged());
             } else {
-                leading.restore(page, answer);
+                leadership.restore(page, future);
             }
         });
-        return answer;
+        return future;
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the newest messages of a queue: those that it holds, and its {@link RecentMessages}. No message changes by that. */
 public final class QueueTail {
     /** A page asks every few seconds. Messages beyond this are not read from disk, and show only their size. */
-    private static final int READ_BYTES_MAX = 4 << 20;
+    private static final int MAX_READ_BYTES = 4 << 20;
 
     private QueueTail() {}
 
@@ -40,38 +40,39 @@ public final class QueueTail {
         return replica == null
                 ? CompletableFuture.failedFuture(notLeader())
                 : CompletableFuture.completedFuture(replica)
-                        .thenComposeAsync(same -> readInside(same, epoch), replica.executor());
+                        .thenComposeAsync(localReplica -> readOnExecutor(localReplica, epoch), replica.executor());
     }
 
-    private static CompletionStage<List<Entry>> readInside(LocalReplica replica, long epoch) {
-        Leadership leadership = replica.leading(epoch);
+    private static CompletionStage<List<Entry>> readOnExecutor(LocalReplica replica, long epoch) {
+        Leadership leadership = replica.leadership(epoch);
         if (leadership == null) {
             throw notLeader();
         }
         LiveMessages live = replica.state().queue().live();
         Map<MessageId, Arrival> newest = new TreeMap<>();
-        leadership.arrivals().watch().forEach(each -> newest.put(each.id(), each));
-        List<LiveMessage> wanted = new ArrayList<>();
-        long room = READ_BYTES_MAX;
-        for (LiveMessage each : live.newest(RecentMessages.MESSAGES_MAX)) {
-            boolean isNew = newest.putIfAbsent(each.id(), new Arrival(each.id(), each.bodyBytes(), null)) == null;
-            int toRead = each.message() == null ? each.bytes() : 0;
-            if (isNew && toRead <= room) {
-                room -= toRead;
-                wanted.add(0, each);
+        leadership.recentMessages().watch().forEach(arrival -> newest.put(arrival.id(), arrival));
+        List<LiveMessage> selected = new ArrayList<>();
+        long remainingBytes = MAX_READ_BYTES;
+        for (LiveMessage message : live.newest(RecentMessages.MAX_MESSAGES)) {
+            boolean isNew =
+                    newest.putIfAbsent(message.id(), new Arrival(message.id(), message.bodyBytes(), null)) == null;
+            int diskBytes = message.message() == null ? message.bytes() : 0;
+            if (isNew && diskBytes <= remainingBytes) {
+                remainingBytes -= diskBytes;
+                selected.add(0, message);
             }
         }
-        CompletionStage<List<MessageCopy>> read = replica.parts().readReserved(wanted);
-        return read.thenApply(copies -> {
-            copies.forEach(each -> newest.put(each.id(), Arrival.of(each.id(), each.message())));
+        CompletionStage<List<MessageCopy>> pendingRead = replica.components().readWithReservation(selected);
+        return pendingRead.thenApply(copies -> {
+            copies.forEach(copy -> newest.put(copy.id(), Arrival.of(copy.id(), copy.message())));
             return newest.values().stream()
-                    .skip(Math.max(0, newest.size() - RecentMessages.MESSAGES_MAX))
-                    .map(each -> new Entry(each, state(live, each.id())))
+                    .skip(Math.max(0, newest.size() - RecentMessages.MAX_MESSAGES))
+                    .map(arrival -> new Entry(arrival, stateOf(live, arrival.id())))
                     .toList();
         });
     }
 
-    private static State state(LiveMessages live, MessageId id) {
+    private static State stateOf(LiveMessages live, MessageId id) {
         if (live.isReady(id)) {
             return State.READY;
         }

@@ -16,35 +16,35 @@ import java.util.concurrent.TimeUnit;
  * contains incarnation, epoch and the generation of the mirror. The answer is empty, and the metadata shows the outcome.
  */
 final class RebuildRequests {
-    private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+    private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ReplicaRegistry replicas;
     private final PeerRequests requests;
 
     RebuildRequests(ReplicaRegistry replicas, PeerTransport transport, SerialExecutor executor) {
         this.replicas = replicas;
-        this.requests = PeerRequests.register(transport, PeerServiceId.BROKEN_MIRRORS, executor, this::asked);
+        this.requests = PeerRequests.register(transport, PeerServiceId.BROKEN_MIRRORS, executor, this::handleRequest);
     }
 
     /** Any thread; may be repeated. */
-    void ask(NodeName leader, long incarnation, long epoch, long generation) {
-        ByteBuffer question = ByteBuffer.allocate(24)
+    void requestRebuild(NodeName leader, long incarnation, long epoch, long generation) {
+        ByteBuffer request = ByteBuffer.allocate(24)
                 .putLong(incarnation)
                 .putLong(epoch)
                 .putLong(generation)
                 .flip();
-        requests.ask(leader, question, ANSWER_NANOS_MAX);
+        requests.request(leader, request, REQUEST_TIMEOUT_NANOS);
     }
 
-    private CompletionStage<ByteBuffer> asked(NodeName asker, ByteBuffer question) {
-        LocalReplica replica = replicas.find(question.getLong());
-        long epoch = question.getLong();
-        long generation = question.getLong();
+    private CompletionStage<ByteBuffer> handleRequest(NodeName sender, ByteBuffer request) {
+        LocalReplica replica = replicas.find(request.getLong());
+        long epoch = request.getLong();
+        long generation = request.getLong();
         if (replica != null) {
             replica.executor().execute(() -> {
-                Leadership leading = replica.leading(epoch);
-                if (leading != null) {
-                    leading.rebuildMirror(asker, generation);
+                Leadership leadership = replica.leadership(epoch);
+                if (leadership != null) {
+                    leadership.rebuildMirror(sender, generation);
                 }
             });
         }

@@ -11,37 +11,37 @@ import java.util.concurrent.ConcurrentHashMap;
  * thread. Bound: the replicas that were read back.
  */
 public final class RecoveredMessageCounts {
-    private final Map<Long, Long> held = new ConcurrentHashMap<>();
-    private final Map<Long, Long> brought = new ConcurrentHashMap<>();
-    private final Set<Long> merged = ConcurrentHashMap.newKeySet();
+    private final Map<Long, Long> recoveredCounts = new ConcurrentHashMap<>();
+    private final Map<Long, Long> mergedCounts = new ConcurrentHashMap<>();
+    private final Set<Long> completedMerges = ConcurrentHashMap.newKeySet();
 
     RecoveredMessageCounts() {}
 
-    void recovered(long generation, ReplicaState state) {
-        held.put(generation, state.queue().live().count());
-        brought.put(generation, 0L);
+    void onRecovered(long generation, ReplicaState state) {
+        recoveredCounts.put(generation, state.queue().live().count());
+        mergedCounts.put(generation, 0L);
     }
 
-    void brought(long generation, int messages) {
-        brought.computeIfPresent(generation, (key, before) -> before + messages);
+    void onSentForMerge(long generation, int messageCount) {
+        mergedCounts.computeIfPresent(generation, (key, count) -> count + messageCount);
     }
 
     /** The leader wants nothing more of the replica. */
-    void cut(long generation) {
-        if (held.containsKey(generation)) {
-            merged.add(generation);
+    void onMergeComplete(long generation) {
+        if (recoveredCounts.containsKey(generation)) {
+            completedMerges.add(generation);
         }
     }
 
     /** The messages of each replica, by its generation. */
-    public Map<Long, Long> held() {
-        return Map.copyOf(held);
+    public Map<Long, Long> recoveredCounts() {
+        return Map.copyOf(recoveredCounts);
     }
 
     /** The messages that a replica has given to its leader; empty while the leader may want more. */
-    public OptionalLong merged(long generation) {
-        return merged.contains(generation) || !held.containsKey(generation)
-                ? OptionalLong.of(brought.getOrDefault(generation, 0L))
+    public OptionalLong mergedCount(long generation) {
+        return completedMerges.contains(generation) || !recoveredCounts.containsKey(generation)
+                ? OptionalLong.of(mergedCounts.getOrDefault(generation, 0L))
                 : OptionalLong.empty();
     }
 }

@@ -26,52 +26,57 @@ import org.jspecify.annotations.Nullable;
  * have it.
  */
 final class ReplicaBodyFetcher {
-    private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ReplicaRegistry replicas;
     private final PeerRequests requests;
 
     ReplicaBodyFetcher(ReplicaRegistry replicas, PeerTransport transport, SerialExecutor executor) {
         this.replicas = replicas;
-        this.requests = PeerRequests.register(transport, PeerServiceId.DAMAGED_MESSAGES, executor, this::asked);
+        this.requests = PeerRequests.register(transport, PeerServiceId.DAMAGED_MESSAGES, executor, this::handleRequest);
     }
 
     /**
      * The result of a search.
      *
      * @param copy the message, or null when no asked node sent it
-     * @param isCertain without a copy: whether every asked node has answered that it does not have the message
+     * @param isDefinitive without a copy: whether every asked node has answered that it does not have the message
      */
-    record FetchResult(@Nullable MessageCopy copy, boolean isCertain) {}
+    record FetchResult(@Nullable MessageCopy copy, boolean isDefinitive) {}
 
-    /** Asks the nodes one after the other. @param then called on any executor */
-    void fetch(long incarnation, MessageId id, List<NodeName> nodes, Consumer<FetchResult> then) {
-        fetch(incarnation, id, nodes, true, then);
+    /** Asks the nodes one after the other. @param callback called on any executor */
+    void fetch(long incarnation, MessageId id, List<NodeName> nodes, Consumer<FetchResult> callback) {
+        fetch(incarnation, id, nodes, true, callback);
     }
 
     private void fetch(
-            long incarnation, MessageId id, List<NodeName> nodes, boolean isCertain, Consumer<FetchResult> then) {
+            long incarnation,
+            MessageId id,
+            List<NodeName> nodes,
+            boolean isDefinitive,
+            Consumer<FetchResult> callback) {
         if (nodes.isEmpty()) {
-            then.accept(new FetchResult(null, isCertain));
+            callback.accept(new FetchResult(null, isDefinitive));
             return;
         }
-        ByteBuffer question = ByteBuffer.allocate(24)
+        ByteBuffer request = ByteBuffer.allocate(24)
                 .putLong(incarnation)
                 .putLong(id.epoch())
                 .putLong(id.index())
                 .flip();
-        requests.ask(nodes.get(0), question, ANSWER_NANOS_MAX).thenAccept(answer -> {
-            MessageCopy copy = answer instanceof PeerResponse.Success answered ? read(answered.payload()) : null;
+        requests.request(nodes.get(0), request, REQUEST_TIMEOUT_NANOS).thenAccept(response -> {
+            MessageCopy copy =
+                    response instanceof PeerResponse.Success success ? decodeResponse(success.payload()) : null;
             if (copy != null && copy.id().equals(id)) {
-                then.accept(new FetchResult(copy, true));
+                callback.accept(new FetchResult(copy, true));
             } else {
-                boolean isAnswered = answer instanceof PeerResponse.Success;
-                fetch(incarnation, id, nodes.subList(1, nodes.size()), isCertain && isAnswered, then);
+                boolean hasResponded = response instanceof PeerResponse.Success;
+                fetch(incarnation, id, nodes.subList(1, nodes.size()), isDefinitive && hasResponded, callback);
             }
         });
     }
 
-    private static @Nullable MessageCopy read(ByteBuffer payload) {
+    private static @Nullable MessageCopy decodeResponse(ByteBuffer payload) {
         if (!payload.hasRemaining()) {
             return null;
         }
@@ -82,27 +87,27 @@ final class ReplicaBodyFetcher {
         }
     }
 
-    private CompletionStage<ByteBuffer> asked(NodeName asker, ByteBuffer question) {
-        LocalReplica replica = replicas.find(question.getLong());
-        MessageId id = new MessageId(question.getLong(), question.getLong());
-        CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
+    private CompletionStage<ByteBuffer> handleRequest(NodeName sender, ByteBuffer request) {
+        LocalReplica replica = replicas.find(request.getLong());
+        MessageId id = new MessageId(request.getLong(), request.getLong());
+        CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
         if (replica == null) {
             // The metadata that opens or removes the local replica is on its way: this is no certain answer.
-            answer.completeExceptionally(new IllegalStateException("no replica here now"));
-            return answer;
+            response.completeExceptionally(new IllegalStateException("no replica here now"));
+            return response;
         }
         replica.executor().execute(() -> {
             LiveMessage entry = replica.state().queue().live().get(id);
-            List<LiveMessage> wanted = entry == null ? List.of() : List.of(entry);
+            List<LiveMessage> messages = entry == null ? List.of() : List.of(entry);
             replica.disk()
                     .readCopies(
-                            wanted,
-                            copies -> answer.complete(
+                            messages,
+                            copies -> response.complete(
                                     copies.isEmpty()
                                             ? ByteBuffer.allocate(0)
                                             : ByteBuffer.wrap(ReplicaRecordCodec.encode(
                                                     new ReplicaRecord.Backfilled(copies.get(0))))));
         });
-        return answer;
+        return response;
     }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param incarnation names this life of the queue: a queue that is deleted and declared again gets another one
  * @param generation tells this replica from former ones of the same queue on this node
- * @param batchEnd lets the replica finish the current batch: commit, answer and send
+ * @param endOfBatchTask lets the replica finish the current batch: commit, answer and send
  */
 record ReplicaComponents(
         QueueName name,
@@ -30,33 +30,44 @@ record ReplicaComponents(
         ReplicaDisk disk,
         ReplicaLinks links,
         ReplicaPeers peers,
-        EndOfBatchTask batchEnd) {
+        EndOfBatchTask endOfBatchTask) {
 
     /** The parts with another state, which was read back from the journal. */
-    ReplicaComponents with(ReplicaState other, ReplicaDisk itsDisk) {
+    ReplicaComponents withState(ReplicaState newState, ReplicaDisk newDisk) {
         return new ReplicaComponents(
-                name, incarnation, generation, isAutoDelete, context, executor, other, itsDisk, links, peers, batchEnd);
+                name,
+                incarnation,
+                generation,
+                isAutoDelete,
+                context,
+                executor,
+                newState,
+                newDisk,
+                links,
+                peers,
+                endOfBatchTask);
     }
 
     /** Like {@link ReplicaDisk#readCopies}, but waits for {@link DeliveryMemory}, and holds it until the stage has completed. */
-    CompletionStage<List<MessageCopy>> readReserved(List<LiveMessage> wanted) {
-        CompletableFuture<List<MessageCopy>> read = new CompletableFuture<>();
-        Runnable start = () -> disk.readCopies(
-                wanted.stream()
-                        .filter(each -> state.queue().live().contains(each.id()))
+    CompletionStage<List<MessageCopy>> readWithReservation(List<LiveMessage> messages) {
+        CompletableFuture<List<MessageCopy>> result = new CompletableFuture<>();
+        Runnable startRead = () -> disk.readCopies(
+                messages.stream()
+                        .filter(message -> state.queue().live().contains(message.id()))
                         .toList(),
-                read::complete);
-        long bytes = wanted.stream().mapToLong(LiveMessage::bytes).sum();
-        DeliveryMemory.Reservation reservation = context.deliveryMemory().reserve(bytes, () -> executor.execute(start));
-        read.thenRun(() -> executor.execute(reservation::release));
+                result::complete);
+        long bytes = messages.stream().mapToLong(LiveMessage::bytes).sum();
+        DeliveryMemory.Reservation reservation =
+                context.deliveryMemory().reserve(bytes, () -> executor.execute(startRead));
+        result.thenRun(() -> executor.execute(reservation::release));
         if (!reservation.hadToWait()) {
-            start.run();
+            startRead.run();
         }
-        return read;
+        return result;
     }
 
     /** Answers the origin of a channel, on this node or another. */
-    void toOrigin(OriginMessage.ToOrigin message) {
-        context.origins().toOrigin(incarnation, executor, message);
+    void sendToOrigin(OriginMessage.ToOrigin message) {
+        context.originSink().sendToOrigin(incarnation, executor, message);
     }
 }

@@ -25,38 +25,38 @@ final class ReplicaContext {
     final MetadataStore store;
     final Journal journal;
     final NodeClock clock;
-    final MemoryBudget budget;
-    final ProposalBatcher proposals;
+    final MemoryBudget memoryBudget;
+    final ProposalBatcher proposalBatcher;
     final ReplicationSettings settings;
-    final ReplicaBodyFetcher rescue;
-    final RebuildRequests rebuilds;
-    final FailureHistory faults;
+    final ReplicaBodyFetcher bodyFetcher;
+    final RebuildRequests rebuildRequests;
+    final FailureHistory failureHistory;
     final LeaderTotals totals = new LeaderTotals();
-    final MessageLossTracker lost = new MessageLossTracker();
-    final DeliveredIdsFile deliveredAtStop = new DeliveredIdsFile();
-    final RecoveredMessageCounts found = new RecoveredMessageCounts();
-    final DeletionLog deletions;
-    final PeerBacklogTracker unanswered;
-    final AdmissionScheduler admission = new AdmissionScheduler(HeapBudget.REPLICATION_WINDOW.bytes());
-    final SyncScheduler sync = new SyncScheduler();
+    final MessageLossTracker lossTracker = new MessageLossTracker();
+    final DeliveredIdsFile deliveredIdsFile = new DeliveredIdsFile();
+    final RecoveredMessageCounts recoveredCounts = new RecoveredMessageCounts();
+    final DeletionLog deletionLog;
+    final PeerBacklogTracker peerBacklog;
+    final AdmissionScheduler admissionScheduler = new AdmissionScheduler(HeapBudget.REPLICATION_WINDOW.bytes());
+    final SyncScheduler syncScheduler = new SyncScheduler();
     /** Null if mirrors always get their deadline. */
     final @Nullable MirrorEviction eviction;
 
     private final PeerTransport transport;
     /** Changes with the metadata. */
-    private volatile NodeNumbers numbers;
+    private volatile NodeNumbers nodeNumbers;
 
     private volatile boolean isPaused;
-    /** Set once by {@link LocalReplicas#deadLetterThrough}. */
-    private volatile DeadLetterSinkFactory deadLetters = DeadLetterSinkFactory.DROPPING;
+    /** Set once by {@link LocalReplicas#setDeadLetterSinkFactory}. */
+    private volatile DeadLetterSinkFactory deadLetterSinkFactory = DeadLetterSinkFactory.DISCARDING;
 
     /** Set once by {@link LocalReplicas#setDeliveryMemory}. */
     private volatile DeliveryMemory deliveryMemory = DeliveryMemory.standalone();
-    /** Set once by {@link LocalReplicas#answerThrough}. */
-    private volatile OriginSink origins = (incarnation, from, message) -> {};
+    /** Set once by {@link LocalReplicas#setOriginSink}. */
+    private volatile OriginSink originSink = (incarnation, executor, message) -> {};
 
-    /** Set once by {@link LocalReplicas#queryUsageThrough}. */
-    private volatile UsageSource usage = incarnation -> CompletableFuture.completedFuture(UsageSource.UNKNOWN);
+    /** Set once by {@link LocalReplicas#setUsageSource}. */
+    private volatile UsageSource usageSource = incarnation -> CompletableFuture.completedFuture(UsageSource.UNKNOWN);
 
     ReplicaContext(
             MetadataStore store,
@@ -64,42 +64,42 @@ final class ReplicaContext {
             PeerTransport transport,
             NodeClock clock,
             ReplicationSettings settings,
-            ProposalBatcher proposals,
-            ReplicaBodyFetcher rescue,
-            RebuildRequests rebuilds) {
+            ProposalBatcher proposalBatcher,
+            ReplicaBodyFetcher bodyFetcher,
+            RebuildRequests rebuildRequests) {
         this.store = store;
         this.journal = journal;
         this.transport = transport;
         this.clock = clock;
-        this.budget = new MemoryBudget(settings.bodyBytesMax());
-        this.proposals = proposals;
+        this.memoryBudget = new MemoryBudget(settings.maxBodyBytes());
+        this.proposalBatcher = proposalBatcher;
         this.settings = settings;
-        this.faults = new FailureHistory(settings.faultPauseNanos());
-        this.rescue = rescue;
-        this.rebuilds = rebuilds;
-        this.numbers = NodeNumbers.of(store.cluster());
-        this.deletions =
+        this.failureHistory = new FailureHistory(settings.failureBackoffNanos());
+        this.bodyFetcher = bodyFetcher;
+        this.rebuildRequests = rebuildRequests;
+        this.nodeNumbers = NodeNumbers.of(store.cluster());
+        this.deletionLog =
                 new DeletionLog(store.localNode(), store.boot(), LoggerFactory.getLogger(DeletionLog.class)::warn);
-        this.unanswered = new PeerBacklogTracker(clock::nanoTime);
+        this.peerBacklog = new PeerBacklogTracker(clock::nanoTime);
         this.eviction = settings.mirrorLagNanos() == 0
                 ? null
                 : new MirrorEviction(
                         settings.mirrorLagNanos(),
-                        new MirrorLinks(store, node -> numbers().name(node), this::link, unanswered, totals),
+                        new MirrorLinks(store, node -> nodeNumbers().name(node), this::link, peerBacklog, totals),
                         clock::nanoTime);
     }
 
-    NodeNumbers numbers() {
-        return numbers;
+    NodeNumbers nodeNumbers() {
+        return nodeNumbers;
     }
 
-    void numbers(NodeNumbers now) {
-        numbers = now;
+    void setNodeNumbers(NodeNumbers newNumbers) {
+        nodeNumbers = newNumbers;
     }
 
     /** The number of this node. */
-    int self() {
-        return numbers.number(store.localNode());
+    int localNodeNumber() {
+        return nodeNumbers.number(store.localNode());
     }
 
     /** Whether the message may be sent with {@link io.leveret.node.cluster.peer.PeerOutbox#sendShared}. */
@@ -112,16 +112,16 @@ final class ReplicaContext {
         return isPaused;
     }
 
-    void pause(boolean isPausedNow) {
-        isPaused = isPausedNow;
+    void setPaused(boolean paused) {
+        isPaused = paused;
     }
 
-    DeadLetterSinkFactory deadLetters() {
-        return deadLetters;
+    DeadLetterSinkFactory deadLetterSinkFactory() {
+        return deadLetterSinkFactory;
     }
 
-    void deadLetters(DeadLetterSinkFactory sinks) {
-        deadLetters = sinks;
+    void setDeadLetterSinkFactory(DeadLetterSinkFactory factory) {
+        deadLetterSinkFactory = factory;
     }
 
     DeliveryMemory deliveryMemory() {
@@ -132,26 +132,26 @@ final class ReplicaContext {
         deliveryMemory = memory;
     }
 
-    OriginSink origins() {
-        return origins;
+    OriginSink originSink() {
+        return originSink;
     }
 
-    void origins(OriginSink sink) {
-        origins = sink;
+    void setOriginSink(OriginSink sink) {
+        originSink = sink;
     }
 
-    UsageSource usage() {
-        return usage;
+    UsageSource usageSource() {
+        return usageSource;
     }
 
-    void usage(UsageSource source) {
-        usage = source;
+    void setUsageSource(UsageSource source) {
+        usageSource = source;
     }
 
     /** The open link to a node, or null. */
     @Nullable
     PeerLink link(int node) {
-        NodeName name = numbers.name(node);
+        NodeName name = nodeNumbers.name(node);
         return name == null ? null : transport.link(name);
     }
 }

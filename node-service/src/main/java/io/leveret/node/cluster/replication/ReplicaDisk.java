@@ -44,9 +44,9 @@ final class ReplicaDisk implements BodyReader {
     static final int CONVERTED = 102;
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDisk.class);
-    private static final byte[] NONE = new byte[0];
-    private static final int START = 4;
-    private static final long SOON_BYTES = 2 << 20;
+    private static final byte[] EMPTY_BYTES = new byte[0];
+    private static final int INITIAL_CAPACITY = 4;
+    private static final long SMALL_BACKLOG_BYTES = 2 << 20;
 
     private final Journal journal;
     private final ReplicaLoop loop;
@@ -55,24 +55,24 @@ final class ReplicaDisk implements BodyReader {
     private final long stream;
     private final long incarnation;
     private final boolean isDurable;
-    private final Consumer<Request> whenDamaged;
+    private final Consumer<Request> onCorruptMessage;
     /** The damaged messages of the last read that found any. */
-    private Set<Request> reported = Set.of();
+    private Set<Request> loggedCorruptReads = Set.of();
     /** The positions of the records that are not on disk, as a ring. */
-    private long[] positions = new long[START];
+    private long[] pendingPositions = new long[INITIAL_CAPACITY];
 
-    private long appended;
-    private long durable;
-    private boolean isWaiting;
-    private boolean isEnded;
+    private long appendedCount;
+    private long durableCount;
+    private boolean isAwaitingFsync;
+    private boolean isClosed;
     private final RecordWriter writer = new RecordWriter(0);
     /** The record whose encoding is in the writer. */
-    private @Nullable ReplicaRecord written;
+    private @Nullable ReplicaRecord encodedRecord;
 
     /**
      * @param stream the generation of the replica
      * @param incarnation the queue whose replica it is
-     * @param whenDamaged called on the queue's executor for each message that cannot be read any more
+     * @param onCorruptMessage called on the queue's executor for each message that cannot be read any more
      */
     ReplicaDisk(
             Journal journal,
@@ -81,8 +81,8 @@ final class ReplicaDisk implements BodyReader {
             ReplicaState state,
             long stream,
             long incarnation,
-            Consumer<Request> whenDamaged) {
-        this.whenDamaged = whenDamaged;
+            Consumer<Request> onCorruptMessage) {
+        this.onCorruptMessage = onCorruptMessage;
         this.journal = journal;
         this.loop = loop;
         this.listener = listener;
@@ -93,33 +93,33 @@ final class ReplicaDisk implements BodyReader {
     }
 
     /** Begins the stream of a new replica. */
-    void begin() {
+    void startStream() {
         if (isDurable) {
             journal.append(
                     stream,
                     BEGIN,
                     0,
                     ByteBuffer.allocate(8).putLong(incarnation).flip());
-            loop.appendedWithoutHurry();
+            loop.scheduleDelayedCommit();
         }
     }
 
     /** The encoded record without the header and body of its message. Not encoded again if it was appended last. Valid until the next record. */
-    ByteBuffer head(ReplicaRecord record) {
-        if (written != record) {
-            write(record);
+    ByteBuffer encodedHead(ReplicaRecord record) {
+        if (encodedRecord != record) {
+            encode(record);
         }
         return writer.view();
     }
 
     /** Otherwise each idle queue would keep the body of its last message in memory. */
     void endOfBatch() {
-        written = null;
+        encodedRecord = null;
     }
 
-    private int write(ReplicaRecord record) {
+    private int encode(ReplicaRecord record) {
         writer.reset();
-        written = record;
+        encodedRecord = record;
         return ReplicaRecordCodec.writeHead(writer, record);
     }
 
@@ -127,8 +127,8 @@ final class ReplicaDisk implements BodyReader {
      * The state has failed and is read back from the journal. A timer of the former leadership may still run, and must
      * not write between the records of the next one.
      */
-    void end() {
-        isEnded = true;
+    void close() {
+        isClosed = true;
     }
 
     ReplicaLoop loop() {
@@ -141,43 +141,44 @@ final class ReplicaDisk implements BodyReader {
 
     /** @param isUrgent whether a client may wait for the fsync */
     void append(ReplicaRecord record, boolean isUrgent) {
-        if (isEnded) {
+        if (isClosed) {
             return;
         }
-        Message message = ReplicaRecordCodec.tail(record);
-        int described = write(record);
-        long position = append(ReplicaRecordCodec.type(record), described, message);
+        Message message = ReplicaRecordCodec.messageOf(record);
+        int metadataBytes = encode(record);
+        long position = append(ReplicaRecordCodec.type(record), metadataBytes, message);
         MessageId id = messageId(record);
         if (id != null
                 && !state.queue().live().setPosition(id, position)
                 && record instanceof ReplicaRecord.Backfilled backfilled) {
-            TailEvent.placeKept(state.tail(), backfilled.copy().entry(false).at(position));
+            TailEvent.updateBackfilledPosition(
+                    state.tail(), backfilled.copy().toEntry(false).withPosition(position));
         }
-        if (appended - durable == positions.length) {
+        if (appendedCount - durableCount == pendingPositions.length) {
             grow();
         }
-        positions[(int) (appended++ & (positions.length - 1))] = position;
+        pendingPositions[(int) (appendedCount++ & (pendingPositions.length - 1))] = position;
         if (isUrgent) {
-            loop.appended();
+            loop.scheduleCommit();
         } else {
-            loop.appendedWithoutHurry();
+            loop.scheduleDelayedCommit();
         }
-        if (!isWaiting) {
-            isWaiting = true;
-            loop.await(listener);
+        if (!isAwaitingFsync) {
+            isAwaitingFsync = true;
+            loop.addWaiter(listener);
         }
     }
 
-    private long append(int type, int described, @Nullable Message message) {
+    private long append(int type, int metadataBytes, @Nullable Message message) {
         return message == null
-                ? journal.append(stream, type, described, writer.view(), NONE, NONE)
-                : journal.append(stream, type, described, writer.view(), message.header(), message.body());
+                ? journal.append(stream, type, metadataBytes, writer.view(), EMPTY_BYTES, EMPTY_BYTES)
+                : journal.append(stream, type, metadataBytes, writer.view(), message.header(), message.body());
     }
 
     /** The id of the message that the record contains, or null. */
     private static @Nullable MessageId messageId(ReplicaRecord record) {
         if (record instanceof ReplicaRecord.Queued queued) {
-            return ReplicaRecordCodec.tail(record) == null ? null : queued.id();
+            return ReplicaRecordCodec.messageOf(record) == null ? null : queued.id();
         } else if (record instanceof ReplicaRecord.Merged merged) {
             return merged.copy().id();
         }
@@ -187,11 +188,11 @@ final class ReplicaDisk implements BodyReader {
     }
 
     private void grow() {
-        long[] more = new long[2 * positions.length];
-        for (long at = durable; at < appended; at++) {
-            more[(int) (at & (more.length - 1))] = positions[(int) (at & (positions.length - 1))];
+        long[] larger = new long[2 * pendingPositions.length];
+        for (long i = durableCount; i < appendedCount; i++) {
+            larger[(int) (i & (larger.length - 1))] = pendingPositions[(int) (i & (pendingPositions.length - 1))];
         }
-        positions = more;
+        pendingPositions = larger;
     }
 
     /**
@@ -199,26 +200,29 @@ final class ReplicaDisk implements BodyReader {
      *
      * @return whether records still wait
      */
-    boolean durable(long position) {
-        long before = durable;
-        while (durable < appended && positions[(int) (durable & (positions.length - 1))] < position) {
-            durable++;
+    boolean onDurable(long position) {
+        long previousCount = durableCount;
+        while (durableCount < appendedCount
+                && pendingPositions[(int) (durableCount & (pendingPositions.length - 1))] < position) {
+            durableCount++;
         }
-        if (durable > before) {
-            state.durable(durable);
+        if (durableCount > previousCount) {
+            state.markDurable(durableCount);
         }
-        isWaiting = durable < appended;
-        return isWaiting;
+        isAwaitingFsync = durableCount < appendedCount;
+        return isAwaitingFsync;
     }
 
     /** Whether records wait for an fsync, and the journal has little else to write before them. */
-    boolean isSoonDurable() {
-        return isWaiting
-                && positions[(int) ((appended - 1) & (positions.length - 1))] - journal.durablePosition() < SOON_BYTES;
+    boolean isFsyncImminent() {
+        return isAwaitingFsync
+                && pendingPositions[(int) ((appendedCount - 1) & (pendingPositions.length - 1))]
+                                - journal.durablePosition()
+                        < SMALL_BACKLOG_BYTES;
     }
 
-    long durableRecords() {
-        return durable;
+    long durableRecordCount() {
+        return durableCount;
     }
 
     boolean isOnDisk(long position) {
@@ -230,53 +234,53 @@ final class ReplicaDisk implements BodyReader {
         return journal.isCongested();
     }
 
-    void released(LiveMessage entry) {
-        if (!isEnded && entry.position() != LiveMessage.NO_POSITION && Journal.isInSegment(entry.position())) {
+    void onReleased(LiveMessage entry) {
+        if (!isClosed && entry.position() != LiveMessage.NO_POSITION && Journal.isInSegment(entry.position())) {
             journal.discard(stream, entry.position());
         }
     }
 
     /** Writes a transient message to the journal, so that its body can leave memory. @return its position */
-    long page(LiveMessage entry, Message message) {
-        int described = write(new ReplicaRecord.Backfilled(MirrorCore.copy(entry, message)));
-        written = null;
-        long position = append(PAGED, described, message);
+    long pageOut(LiveMessage entry, Message message) {
+        int metadataBytes = encode(new ReplicaRecord.Backfilled(MirrorCore.copyOf(entry, message)));
+        encodedRecord = null;
+        long position = append(PAGED, metadataBytes, message);
         state.queue().live().setPosition(entry.id(), position);
-        loop.appended();
+        loop.scheduleCommit();
         return position;
     }
 
     // ---- reading back
 
     @Override
-    public void read(List<Request> requests, BodyCallback completion) {
-        long[] wanted = new long[requests.size()];
-        for (int i = 0; i < wanted.length; i++) {
-            wanted[i] = requests.get(i).position();
+    public void read(List<Request> requests, BodyCallback bodyCallback) {
+        long[] readPositions = new long[requests.size()];
+        for (int i = 0; i < readPositions.length; i++) {
+            readPositions[i] = requests.get(i).position();
         }
-        @Nullable Message[] found = new Message[wanted.length];
-        Map<Request, String> damaged = new LinkedHashMap<>();
-        journal.read(stream, wanted, new ReadCallback() {
+        @Nullable Message[] results = new Message[readPositions.length];
+        Map<Request, String> corruptReads = new LinkedHashMap<>();
+        journal.read(stream, readPositions, new ReadCallback() {
             @Override
-            public void record(int index, int type, ByteBuffer payload) {
+            public void onRecord(int index, int type, ByteBuffer payload) {
                 ReplicaRecord record = ReplicaRecordCodec.decode(payload);
                 // The position may belong to another message by now.
                 if (requests.get(index).id().equals(messageId(record))) {
-                    found[index] = ReplicaRecordCodec.tail(record);
+                    results[index] = ReplicaRecordCodec.messageOf(record);
                 }
             }
 
             @Override
-            public void damaged(int index, String why) {
-                damaged.put(requests.get(index), why);
+            public void onCorrupt(int index, String reason) {
+                corruptReads.put(requests.get(index), reason);
             }
 
             @Override
-            public void finished() {
+            public void onFinished() {
                 loop.executor().execute(() -> {
-                    report(damaged);
-                    damaged.keySet().forEach(whenDamaged);
-                    completion.completed(Arrays.asList(found));
+                    logCorruptReads(corruptReads);
+                    corruptReads.keySet().forEach(onCorruptMessage);
+                    bodyCallback.onRead(Arrays.asList(results));
                 });
             }
         });
@@ -286,98 +290,101 @@ final class ReplicaDisk implements BodyReader {
      * Reads messages for another replica, from memory or from the journal. The answer lacks the messages
      * that could not be read. It never comes within the call.
      */
-    void readCopies(List<LiveMessage> wanted, Consumer<List<MessageCopy>> then) {
+    void readCopies(List<LiveMessage> entries, Consumer<List<MessageCopy>> callback) {
         List<MessageCopy> copies = new ArrayList<>();
         List<LiveMessage> onDisk = new ArrayList<>();
         List<Request> requests = new ArrayList<>();
-        for (LiveMessage each : wanted) {
-            LiveMessage now = state.queue().live().get(each.id());
-            LiveMessage entry = now == null ? each : now;
+        for (LiveMessage message : entries) {
+            LiveMessage current = state.queue().live().get(message.id());
+            LiveMessage entry = current == null ? message : current;
             if (entry.message() != null) {
-                copies.add(MirrorCore.copy(entry, entry.message()));
+                copies.add(MirrorCore.copyOf(entry, entry.message()));
             } else if (entry.position() != LiveMessage.NO_POSITION) {
                 onDisk.add(entry);
                 requests.add(new Request(entry.id(), entry.position()));
             }
         }
         if (requests.isEmpty()) {
-            loop.executor().execute(() -> then.accept(copies));
+            loop.executor().execute(() -> callback.accept(copies));
             return;
         }
         read(requests, messages -> {
             for (int i = 0; i < onDisk.size(); i++) {
                 Message message = messages.get(i);
                 if (message != null) {
-                    copies.add(MirrorCore.copy(onDisk.get(i), message));
+                    copies.add(MirrorCore.copyOf(onDisk.get(i), message));
                 }
             }
             copies.sort((a, b) -> a.id().compareTo(b.id()));
-            then.accept(copies);
+            callback.accept(copies);
         });
     }
 
     /** Logs each damaged message once, although it is read again and again while somebody waits for it. */
-    private void report(Map<Request, String> damaged) {
-        damaged.forEach((request, why) -> {
-            if (!reported.contains(request)) {
-                LOG.error("cannot read message {} of journal stream {}: {}", request.id(), stream, why);
+    private void logCorruptReads(Map<Request, String> corruptReads) {
+        corruptReads.forEach((request, reason) -> {
+            if (!loggedCorruptReads.contains(request)) {
+                LOG.error("cannot read message {} of journal stream {}: {}", request.id(), stream, reason);
             }
         });
-        if (!damaged.isEmpty()) {
-            reported = damaged.keySet();
+        if (!corruptReads.isEmpty()) {
+            loggedCorruptReads = corruptReads.keySet();
         }
     }
 
     // ---- release of storage
 
     /** Answers at once, also for a long queue: the journal finds and writes the rest on a thread of its own. */
-    void release(ReclaimRequest release) {
+    void reclaim(ReclaimRequest reclaimRequest) {
         // Uncommitted events may be undone, so the messages that they removed must stay readable.
-        long[] removed = state.tail().stream()
-                .flatMap(each -> each.removed.stream())
+        long[] removedPositions = state.tail().stream()
+                .flatMap(event -> event.removed.stream())
                 .mapToLong(LiveMessage::position)
-                .filter(release::covers)
+                .filter(reclaimRequest::covers)
                 .toArray();
-        ReplicaCheckpoint taken = ReplicaCheckpoint.of(state);
-        release.answer(
+        ReplicaCheckpoint checkpoint = ReplicaCheckpoint.of(state);
+        reclaimRequest.respond(
                 () -> {
-                    long[] live = taken.positionsIn(release.from(), release.until());
-                    long[] kept = Arrays.copyOf(live, live.length + removed.length);
-                    System.arraycopy(removed, 0, kept, live.length, removed.length);
-                    return kept;
+                    long[] livePositions = checkpoint.positionsIn(reclaimRequest.from(), reclaimRequest.until());
+                    long[] retainedPositions =
+                            Arrays.copyOf(livePositions, livePositions.length + removedPositions.length);
+                    System.arraycopy(
+                            removedPositions, 0, retainedPositions, livePositions.length, removedPositions.length);
+                    return retainedPositions;
                 },
                 sink -> {
                     // Without a checkpoint, the stream has only paged messages. After a restart there is no replica in
                     // it.
                     if (isDurable) {
                         sink.accept(ByteBuffer.allocate(Long.BYTES).putLong(0, incarnation));
-                        taken.write(sink);
+                        checkpoint.write(sink);
                     }
                 });
     }
 
-    void moved(long[] from, long[] to, Runnable done) {
-        Set<Long> unused = new HashSet<>();
-        state.queue().live().relocate(from, to, unused::add);
-        for (TailEvent each : state.tail()) {
-            for (int i = 0; i < each.removed.size(); i++) {
-                int at = Arrays.binarySearch(from, each.removed.get(i).position());
-                if (at >= 0) {
-                    each.removed.set(i, each.removed.get(i).at(to[at]));
-                    unused.remove(to[at]);
+    void onRecordsMoved(long[] oldPositions, long[] newPositions, Runnable onDone) {
+        Set<Long> unusedPositions = new HashSet<>();
+        state.queue().live().relocate(oldPositions, newPositions, unusedPositions::add);
+        for (TailEvent event : state.tail()) {
+            for (int i = 0; i < event.removed.size(); i++) {
+                int index =
+                        Arrays.binarySearch(oldPositions, event.removed.get(i).position());
+                if (index >= 0) {
+                    event.removed.set(i, event.removed.get(i).withPosition(newPositions[index]));
+                    unusedPositions.remove(newPositions[index]);
                 }
             }
         }
-        unused.forEach(position -> journal.discard(stream, position));
+        unusedPositions.forEach(position -> journal.discard(stream, position));
         // The journal answers reads of the old positions before it reuses them.
-        done.run();
+        onDone.run();
     }
 
     /** The replica is closed for good. */
     void drop() {
         if (isDurable) {
             journal.drop(stream);
-            loop.appended();
+            loop.scheduleCommit();
         }
     }
 }

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaLinks {
     private final SerialExecutor executor;
     /** Each frame begins with the incarnation of the queue. */
-    private final ByteBuffer frameHead;
+    private final ByteBuffer framePrefix;
 
     private final Map<Integer, PeerLink> links = new HashMap<>();
 
     ReplicaLinks(long incarnation, SerialExecutor executor) {
         this.executor = executor;
-        this.frameHead = ByteBuffer.allocate(8).putLong(incarnation).flip();
+        this.framePrefix = ByteBuffer.allocate(8).putLong(incarnation).flip();
     }
 
     /** Whether a session with the node uses a link. */
@@ -42,28 +42,28 @@ final class ReplicaLinks {
     /**
      * A link has come up, or has brought a message.
      *
-     * @param lost told of the node when the session on its older link ends
-     * @param found told of the node when a session on the new link may begin
+     * @param onDisconnected told of the node when the session on its older link ends
+     * @param onConnected told of the node when a session on the new link may begin
      * @return false when a newer link is in use already: what the older one brings is out of date
      */
-    boolean use(PeerLink link, int node, IntConsumer lost, IntConsumer found) {
-        PeerLink known = links.get(node);
-        if (known != null && known.number() == link.number()) {
+    boolean bindIfNewer(PeerLink link, int node, IntConsumer onDisconnected, IntConsumer onConnected) {
+        PeerLink current = links.get(node);
+        if (current != null && current.number() == link.number()) {
             return true;
         }
-        if (known != null && known.number() > link.number()) {
+        if (current != null && current.number() > link.number()) {
             return false;
         }
-        if (known != null) {
-            lost.accept(node);
+        if (current != null) {
+            onDisconnected.accept(node);
         }
         links.put(node, link);
-        found.accept(node);
+        onConnected.accept(node);
         return true;
     }
 
     /** The link ended. @return whether sessions used it */
-    boolean forget(PeerLink link, int node) {
+    boolean unbind(PeerLink link, int node) {
         return links.remove(node, link);
     }
 
@@ -82,7 +82,7 @@ final class ReplicaLinks {
                     node,
                     trafficClass,
                     null,
-                    ReplicaMessageCodec.encodeParts(message).toArray(ByteBuffer[]::new));
+                    ReplicaMessageCodec.encodeToBuffers(message).toArray(ByteBuffer[]::new));
         }
     }
 
@@ -95,7 +95,7 @@ final class ReplicaLinks {
         @Nullable PeerLink link = links.get(node);
         if (link != null) {
             ByteBuffer[] frame = new ByteBuffer[parts.length + 1];
-            frame[0] = frameHead;
+            frame[0] = framePrefix;
             System.arraycopy(parts, 0, frame, 1, parts.length);
             if (sharedBody == null) {
                 link.outbox(executor).send(trafficClass, PeerServiceId.REPLICAS, frame);

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The replicas of one event loop. They share one call to the journal for each batch, one task for each fsync, however
- * many queues wait for it, and one timer. Owned by the loop, except {@link #durable}.
+ * many queues wait for it, and one timer. Owned by the loop, except {@link #onDurable}.
  */
 final class ReplicaLoop {
     /** A replica, which hears of the journal's progress and of the time. */
@@ -21,47 +21,47 @@ final class ReplicaLoop {
          *
          * @return whether it still waits for more
          */
-        boolean durable(long position);
+        boolean onDurable(long position);
 
         /** @return false if it needs no further tick soon, unless it calls {@link #wake} */
         boolean tick(long nowNanos);
     }
 
-    /** See {@link #soon}. */
-    private static final Duration SOON = Duration.ofMillis(5);
+    /** See {@link #shortDelay}. */
+    private static final Duration SHORT_DELAY = Duration.ofMillis(5);
 
     /** Idle replicas get only one of so many ticks, for housekeeping. Ten thousand would otherwise take a tenth of a core. */
     static final int TICKS_PER_IDLE_TICK = 60;
 
     private final SerialExecutor executor;
-    private final CoalescingTimer soon;
-    private final CoalescingTimer lagChecks;
-    private final CoalescingTimer.Task lateCommit;
+    private final CoalescingTimer shortDelay;
+    private final CoalescingTimer lagCheckTimer;
+    private final CoalescingTimer.Task delayedCommit;
     private final Journal journal;
-    private final AtomicBoolean isHopping = new AtomicBoolean();
-    private final Runnable hop = this::hop;
-    private final Runnable commit = this::commit;
+    private final AtomicBoolean isNotifyScheduled = new AtomicBoolean();
+    private final Runnable notifyTask = this::notifyWaiters;
+    private final Runnable commitTask = this::commit;
     private final Set<Listener> listeners = new LinkedHashSet<>();
-    private final Set<Listener> awake = new LinkedHashSet<>();
-    private List<Listener> waiting = new ArrayList<>();
-    private List<Listener> stillWaiting = new ArrayList<>();
-    private long ticks;
-    private boolean isCommitDue;
-    private boolean isCommitOwed;
+    private final Set<Listener> activeListeners = new LinkedHashSet<>();
+    private List<Listener> waiters = new ArrayList<>();
+    private List<Listener> spareWaiters = new ArrayList<>();
+    private long tickCount;
+    private boolean isCommitScheduled;
+    private boolean hasUncommittedRecords;
     /** The durable position of which the replicas were told last. */
-    private long toldPosition;
+    private long notifiedPosition;
 
-    private volatile boolean isWaiting;
+    private volatile boolean hasWaiters;
 
-    /** @param lagCheck the interval at which leaders compare their mirrors */
-    ReplicaLoop(SerialExecutor executor, Journal journal, Duration lagCheck) {
-        this.lagChecks = new CoalescingTimer(executor, lagCheck);
+    /** @param lagCheckInterval the interval at which leaders compare their mirrors */
+    ReplicaLoop(SerialExecutor executor, Journal journal, Duration lagCheckInterval) {
+        this.lagCheckTimer = new CoalescingTimer(executor, lagCheckInterval);
         this.executor = executor;
         this.journal = journal;
-        this.soon = new CoalescingTimer(executor, SOON);
-        this.lateCommit = soon.task(() -> {
-            if (isCommitOwed) {
-                appended();
+        this.shortDelay = new CoalescingTimer(executor, SHORT_DELAY);
+        this.delayedCommit = shortDelay.newTask(() -> {
+            if (hasUncommittedRecords) {
+                scheduleCommit();
             }
         });
     }
@@ -71,94 +71,95 @@ final class ReplicaLoop {
     }
 
     /** A record was appended: tells the journal to write when the batch ends. */
-    void appended() {
-        if (!isCommitDue) {
-            isCommitDue = true;
-            executor.atEndOfBatch(commit);
+    void scheduleCommit() {
+        if (!isCommitScheduled) {
+            isCommitScheduled = true;
+            executor.atEndOfBatch(commitTask);
         }
     }
 
     /** A record was appended for which nobody waits. It shares the fsync of the next one, if that comes soon. */
-    void appendedWithoutHurry() {
-        isCommitOwed = true;
-        lateCommit.plan();
+    void scheduleDelayedCommit() {
+        hasUncommittedRecords = true;
+        delayedCommit.schedule();
     }
 
     /** For work that no client waits for. Under load the next publish takes it along, which saves frames and fsyncs. */
-    CoalescingTimer soon() {
-        return soon;
+    CoalescingTimer shortDelay() {
+        return shortDelay;
     }
 
-    CoalescingTimer lagChecks() {
-        return lagChecks;
+    CoalescingTimer lagCheckTimer() {
+        return lagCheckTimer;
     }
 
     private void commit() {
-        isCommitOwed = false;
-        isCommitDue = false;
+        hasUncommittedRecords = false;
+        isCommitScheduled = false;
         journal.commit();
         // The journal may have written the record before the replica was added to the list, and then told nobody.
-        if (isWaiting && journal.durablePosition() > toldPosition) {
-            durable();
+        if (hasWaiters && journal.durablePosition() > notifiedPosition) {
+            onDurable();
         }
     }
 
     /** Adds a replica that waits for the disk. It must not be on the list already. */
-    void await(Listener listener) {
-        waiting.add(listener);
-        isWaiting = true;
+    void addWaiter(Listener listener) {
+        waiters.add(listener);
+        hasWaiters = true;
     }
 
     /** The journal has fsynced. Called on its writing thread. */
-    void durable() {
-        if (isWaiting && isHopping.compareAndSet(false, true)) {
-            executor.execute(hop);
+    void onDurable() {
+        if (hasWaiters && isNotifyScheduled.compareAndSet(false, true)) {
+            executor.execute(notifyTask);
         }
     }
 
-    private void hop() {
+    private void notifyWaiters() {
         // Before the position is read, so that a later fsync starts another task.
-        isHopping.set(false);
+        isNotifyScheduled.set(false);
         long position = journal.durablePosition();
-        toldPosition = position;
-        List<Listener> asked = waiting;
-        waiting = stillWaiting;
-        stillWaiting = asked;
-        for (Listener each : asked) {
-            if (each.durable(position)) {
-                waiting.add(each);
+        notifiedPosition = position;
+        List<Listener> toNotify = waiters;
+        waiters = spareWaiters;
+        spareWaiters = toNotify;
+        for (Listener listener : toNotify) {
+            if (listener.onDurable(position)) {
+                waiters.add(listener);
             }
         }
-        asked.clear();
-        isWaiting = !waiting.isEmpty();
+        toNotify.clear();
+        hasWaiters = !waiters.isEmpty();
         // An fsync that ended after the position was read and before the flag was set started no task.
-        if (isWaiting && journal.durablePosition() > position) {
-            durable();
+        if (hasWaiters && journal.durablePosition() > position) {
+            onDurable();
         }
     }
 
     void add(Listener listener) {
         listeners.add(listener);
-        awake.add(listener);
+        activeListeners.add(listener);
     }
 
     void wake(Listener listener) {
-        awake.add(listener);
+        activeListeners.add(listener);
     }
 
     void remove(Listener listener) {
         listeners.remove(listener);
-        awake.remove(listener);
-        waiting.remove(listener);
+        activeListeners.remove(listener);
+        waiters.remove(listener);
     }
 
-    /** @param includesIdle whether idle replicas need this tick, too: they must free memory */
-    void tick(long nowNanos, boolean includesIdle) {
-        for (Listener each : List.copyOf(++ticks % TICKS_PER_IDLE_TICK == 0 || includesIdle ? listeners : awake)) {
-            if (!each.tick(nowNanos)) {
-                awake.remove(each);
-            } else if (listeners.contains(each)) {
-                awake.add(each);
+    /** @param includeIdle whether idle replicas need this tick, too: they must free memory */
+    void tick(long nowNanos, boolean includeIdle) {
+        for (Listener listener :
+                List.copyOf(++tickCount % TICKS_PER_IDLE_TICK == 0 || includeIdle ? listeners : activeListeners)) {
+            if (!listener.tick(nowNanos)) {
+                activeListeners.remove(listener);
+            } else if (listeners.contains(listener)) {
+                activeListeners.add(listener);
             }
         }
     }

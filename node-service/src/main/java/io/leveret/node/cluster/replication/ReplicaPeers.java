@@ -17,17 +17,17 @@ final class ReplicaPeers {
     }
 
     /** @return false for metadata that is older than what is known */
-    boolean update(ReplicaSet next) {
-        if (placement != null && placement.version() > next.version()) {
+    boolean update(ReplicaSet newPlacement) {
+        if (placement != null && placement.version() > newPlacement.version()) {
             return false;
         }
-        placement = next;
+        placement = newPlacement;
         return true;
     }
 
     /** The placement, or null before the first one is known. */
     @Nullable
-    ReplicaSet latest() {
+    ReplicaSet placement() {
         return placement;
     }
 
@@ -37,33 +37,37 @@ final class ReplicaPeers {
     }
 
     /** Whether this node leads the queue, as the metadata says. */
-    boolean isLedHere() {
-        return placement != null && placement.leader() == context.self();
+    boolean isLocalLeader() {
+        return placement != null && placement.leader() == context.localNodeNumber();
     }
 
     /** Whether the replica on this node is in the in-sync set. */
-    boolean isInSyncHere() {
+    boolean isLocalReplicaInSync() {
         return placement != null
-                && placement.replicas().stream().anyMatch(each -> each.node() == context.self() && each.isInSync());
+                && placement.replicas().stream()
+                        .anyMatch(replica -> replica.node() == context.localNodeNumber() && replica.isInSync());
     }
 
     /** The nodes that are up and have a replica. */
-    List<NodeName> live() {
-        return live(each -> true);
+    List<NodeName> liveNodes() {
+        return liveNodes(replica -> true);
     }
 
     /** The nodes that are up and whose replica is in the in-sync set. */
-    List<NodeName> inSync() {
-        return live(ReplicaSet.Replica::isInSync);
+    List<NodeName> inSyncNodes() {
+        return liveNodes(ReplicaSet.Replica::isInSync);
     }
 
-    private List<NodeName> live(Predicate<ReplicaSet.Replica> which) {
+    private List<NodeName> liveNodes(Predicate<ReplicaSet.Replica> filter) {
         List<NodeName> nodes = new ArrayList<>();
-        ReplicaSet now = placement;
-        if (now != null) {
-            for (ReplicaSet.Replica each : now.replicas()) {
-                NodeName node = context.numbers().name(each.node());
-                if (each.node() != context.self() && each.isLive() && which.test(each) && node != null) {
+        ReplicaSet current = placement;
+        if (current != null) {
+            for (ReplicaSet.Replica replica : current.replicas()) {
+                NodeName node = context.nodeNumbers().name(replica.node());
+                if (replica.node() != context.localNodeNumber()
+                        && replica.isLive()
+                        && filter.test(replica)
+                        && node != null) {
                     nodes.add(node);
                 }
             }
@@ -72,7 +76,7 @@ final class ReplicaPeers {
     }
 
     /** Whether every node that has a replica is up. */
-    boolean areAllLive() {
+    boolean isEveryReplicaLive() {
         return placement != null && placement.replicas().stream().allMatch(ReplicaSet.Replica::isLive);
     }
 }

@@ -33,10 +33,10 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplicaRebuild {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRebuild.class);
-    private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long READ_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long REQUEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RECOVERY_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** A queue without another copy returns to service so often. Then only a restart of the node tries again. */
-    private static final int RETURNS_MAX = 5;
+    private static final int MAX_RECOVERIES = 5;
 
     private final QueueName name;
     private final long incarnation;
@@ -44,19 +44,19 @@ final class ReplicaRebuild {
     private final ReplicaContext context;
     private final ReplicaPeers peers;
     /** Questions of the journal that wait for the state. */
-    private final List<ReclaimRequest> releases = new ArrayList<>();
+    private final List<ReclaimRequest> deferredReclaims = new ArrayList<>();
 
     /** Of this replica, or of its predecessor that broke as a mirror. Null while the replica is in service. */
-    private volatile FailureHistory.@Nullable ReplicaFailure fault;
+    private volatile FailureHistory.@Nullable ReplicaFailure currentFailure;
     /** Whether this replica is the broken one. */
-    private boolean isBroken;
+    private boolean hasFailed;
 
-    private boolean isReadingBack;
+    private boolean isRecovering;
     /** The epoch of the fault. */
-    private long epoch;
+    private long failureEpoch;
 
-    private long askedAt;
-    private volatile @Nullable String unavailable;
+    private long lastRequestNanos;
+    private volatile @Nullable String unavailableReason;
 
     ReplicaRebuild(QueueName name, long incarnation, long generation, ReplicaContext context, ReplicaPeers peers) {
         this.name = name;
@@ -64,173 +64,178 @@ final class ReplicaRebuild {
         this.generation = generation;
         this.context = context;
         this.peers = peers;
-        this.fault = context.faults.pausing(incarnation, context.clock.nanoTime());
+        this.currentFailure = context.failureHistory.failureInBackoff(incarnation, context.clock.nanoTime());
     }
 
     /** Whether the replica is out of service. */
-    boolean isUnderWay() {
-        return fault != null;
+    boolean isInProgress() {
+        return currentFailure != null;
     }
 
     /** Whether this replica has failed and was not in service since. */
-    boolean isBroken() {
-        return isBroken;
+    boolean hasFailed() {
+        return hasFailed;
     }
 
     /** The replica has failed. Its state must be read back next. */
-    void begin(Throwable why) {
+    void start(Throwable cause) {
         long now = context.clock.nanoTime();
         NodeName node = context.store.localNode();
-        String reason = "queue " + name + " is out of service on node '" + node + "' after an internal error: " + why;
-        FailureHistory.ReplicaFailure begun = context.faults.add(incarnation, reason, now);
-        fault = begun;
-        isBroken = true;
-        isReadingBack = true;
-        epoch = peers.epoch();
+        String reason = "queue " + name + " is out of service on node '" + node + "' after an internal error: " + cause;
+        FailureHistory.ReplicaFailure newFailure = context.failureHistory.recordFailure(incarnation, reason, now);
+        currentFailure = newFailure;
+        hasFailed = true;
+        isRecovering = true;
+        failureEpoch = peers.epoch();
         LOG.error(
                 "queue {} is out of service on this node after an internal error (failure"
                         + " {} within an hour). Other queues are not affected",
                 name,
-                begun.count(),
-                why);
-        giveWay();
+                newFailure.count(),
+                cause);
+        requestReplacement();
     }
 
     /** The metadata has changed, or this was not answered for a while: another replica shall do what this one did. */
-    void giveWay() {
-        FailureHistory.ReplicaFailure last = fault;
-        ReplicaSet placement = peers.latest();
-        if (!isBroken || last == null || placement == null) {
+    void requestReplacement() {
+        FailureHistory.ReplicaFailure lastFailure = currentFailure;
+        ReplicaSet placement = peers.placement();
+        if (!hasFailed || lastFailure == null || placement == null) {
             return;
         }
-        askedAt = context.clock.nanoTime();
-        unavailable = peers.isLedHere() && peers.inSync().isEmpty() ? sentence(last) : null;
-        if (peers.isLedHere()) {
-            if (!isSuccessor(placement)) {
-                context.proposals.rebuild(incarnation, context.store.localNode(), placement.epoch(), generation);
+        lastRequestNanos = context.clock.nanoTime();
+        unavailableReason = peers.isLocalLeader() && peers.inSyncNodes().isEmpty() ? describe(lastFailure) : null;
+        if (peers.isLocalLeader()) {
+            if (!reflectsFailure(placement)) {
+                context.proposalBatcher.rebuild(incarnation, context.store.localNode(), placement.epoch(), generation);
             }
             return;
         }
-        if (peers.isInSyncHere()) {
+        if (peers.isLocalReplicaInSync()) {
             // No confirm shall wait for this replica, even if its leader does not answer.
-            context.proposals.shrink(incarnation, context.store.localNode(), placement.epoch());
+            context.proposalBatcher.shrink(incarnation, context.store.localNode(), placement.epoch());
         }
-        NodeName leader = context.numbers().name(placement.leader());
-        if (placement.epoch() == epoch && leader != null) {
-            context.rebuilds.ask(leader, incarnation, epoch, generation);
+        NodeName leader = context.nodeNumbers().name(placement.leader());
+        if (placement.epoch() == failureEpoch && leader != null) {
+            context.rebuildRequests.requestRebuild(leader, incarnation, failureEpoch, generation);
         }
     }
 
     /** Whether the placement was made in the knowledge that this replica has only what its disk holds. */
-    private boolean isSuccessor(ReplicaSet placement) {
-        return placement.epoch() > epoch
-                && (peers.isLedHere() ? placement.lossyEpoch() == placement.epoch() : !peers.isInSyncHere());
+    private boolean reflectsFailure(ReplicaSet placement) {
+        return placement.epoch() > failureEpoch
+                && (peers.isLocalLeader()
+                        ? placement.lossyEpoch() == placement.epoch()
+                        : !peers.isLocalReplicaInSync());
     }
 
     void tick(long nowNanos) {
-        if (nowNanos - askedAt >= ASK_AGAIN_NANOS) {
-            giveWay();
+        if (nowNanos - lastRequestNanos >= REQUEST_RETRY_NANOS) {
+            requestReplacement();
         }
     }
 
     /** Whether the replica may return to service now. */
-    boolean isOver(long nowNanos) {
-        FailureHistory.ReplicaFailure last = fault;
-        ReplicaSet placement = peers.latest();
-        if (last == null || placement == null || !last.isPauseOver(nowNanos)) {
+    boolean canReturnToService(long nowNanos) {
+        FailureHistory.ReplicaFailure lastFailure = currentFailure;
+        ReplicaSet placement = peers.placement();
+        if (lastFailure == null || placement == null || !lastFailure.isBackoffElapsed(nowNanos)) {
             return false;
         }
-        return !isBroken || (!isReadingBack && isSuccessor(placement) && !(peers.isLedHere() && hasGivenUp(last)));
+        return !hasFailed
+                || (!isRecovering && reflectsFailure(placement) && !(peers.isLocalLeader() && hasGivenUp(lastFailure)));
     }
 
-    private static boolean hasGivenUp(FailureHistory.ReplicaFailure last) {
-        return last.count() > RETURNS_MAX;
+    private static boolean hasGivenUp(FailureHistory.ReplicaFailure lastFailure) {
+        return lastFailure.count() > MAX_RECOVERIES;
     }
 
-    void end() {
+    void finish() {
         LOG.info("queue {} is in service again on this node", name);
-        fault = null;
-        isBroken = false;
-        unavailable = null;
+        currentFailure = null;
+        hasFailed = false;
+        unavailableReason = null;
     }
 
     // ---- the state
 
     /** Whether the state in memory is the one that broke. */
-    boolean isReadingBack() {
-        return isReadingBack;
+    boolean isRecovering() {
+        return isRecovering;
     }
 
     /** The journal wants to know what is live: the state that broke cannot tell. */
-    void postpone(ReclaimRequest release) {
-        releases.add(release);
+    void deferReclaim(ReclaimRequest reclaimRequest) {
+        deferredReclaims.add(reclaimRequest);
     }
 
     /** Takes the questions that have waited for the state. */
-    List<ReclaimRequest> postponed() {
-        List<ReclaimRequest> waited = List.copyOf(releases);
-        releases.clear();
-        return waited;
+    List<ReclaimRequest> drainDeferredReclaims() {
+        List<ReclaimRequest> drained = List.copyOf(deferredReclaims);
+        deferredReclaims.clear();
+        return drained;
     }
 
     /**
      * Reads the state back from the journal. The task that failed may have left the one in memory half changed. Of a
      * queue that is not durable nothing is left.
      *
-     * @param then takes the state, on the executor
+     * @param callback takes the state, on the executor
      */
-    void readBack(SerialExecutor executor, boolean isDurable, Consumer<ReplicaState> then) {
+    void recoverState(SerialExecutor executor, boolean isDurable, Consumer<ReplicaState> callback) {
         JournalRecovery recovery = new JournalRecovery();
         context.journal
-                .readBack(generation, recovery)
-                .thenApply(nothing -> recovery.finish().getOrDefault(generation, new ReplicaState(isDurable)))
-                .whenComplete((found, failure) -> executor.run(() -> {
+                .replayStream(generation, recovery)
+                .thenApply(ignored -> recovery.finish().getOrDefault(generation, new ReplicaState(isDurable)))
+                .whenComplete((state, failure) -> executor.run(() -> {
                     if (failure == null) {
-                        then.accept(found);
+                        callback.accept(state);
                     } else {
                         LOG.error("cannot recover queue {} from the journal, will retry", name, failure);
-                        executor.schedule(() -> readBack(executor, isDurable, then), READ_AGAIN_NANOS);
+                        executor.schedule(() -> recoverState(executor, isDurable, callback), RECOVERY_RETRY_NANOS);
                     }
                 }));
     }
 
     /** The replica has its state again. */
-    void hasReadBack() {
-        isReadingBack = false;
+    void onStateRecovered() {
+        isRecovering = false;
     }
 
     // ---- for clients and operators
 
     /** Why nobody can use the queue: this node leads it, and no other member could. Null otherwise. Any thread. */
     @Nullable
-    String unavailable() {
-        return unavailable;
+    String unavailableReason() {
+        return unavailableReason;
     }
 
     /** Answers an origin at once, because no leader will come soon. */
     void refuse(OriginMessage.ToLeader message, ReplicaComponents replica) {
         if (message instanceof OriginMessage.Publish publish) {
-            replica.toOrigin(
+            replica.sendToOrigin(
                     new OriginMessage.PublishResult(publish.channel(), publish.number(), publish.number(), false));
         } else if (message instanceof OriginMessage.Settle settle) {
-            replica.toOrigin(
+            replica.sendToOrigin(
                     new OriginMessage.PublishResult(settle.channel(), settle.number(), settle.number(), false));
         } else if (message instanceof OriginMessage.Close close) {
-            replica.toOrigin(new OriginMessage.PublishResult(close.channel(), close.number(), close.number(), true));
+            replica.sendToOrigin(
+                    new OriginMessage.PublishResult(close.channel(), close.number(), close.number(), true));
         }
     }
 
     /** Why the replica is out of service, or null. Any thread. */
     @Nullable
-    String reason() {
-        FailureHistory.ReplicaFailure last = fault;
-        String more = unavailable;
-        return more != null || last == null ? more : last.reason();
+    String failureReason() {
+        FailureHistory.ReplicaFailure lastFailure = currentFailure;
+        String detailedReason = unavailableReason;
+        return detailedReason != null || lastFailure == null ? detailedReason : lastFailure.reason();
     }
 
-    private static String sentence(FailureHistory.ReplicaFailure last) {
-        return hasGivenUp(last)
-                ? last.reason() + ". It has failed " + last.count() + " times. Restart the node to recover it"
-                : last.reason();
+    private static String describe(FailureHistory.ReplicaFailure lastFailure) {
+        return hasGivenUp(lastFailure)
+                ? lastFailure.reason() + ". It has failed " + lastFailure.count()
+                        + " times. Restart the node to recover it"
+                : lastFailure.reason();
     }
 }

@@ -12,24 +12,24 @@ import io.leveret.node.runtime.SerialExecutor;
  */
 record ReplicaReclaimHandler(ReplicaRegistry replicas, SerialExecutor executor) implements ReclaimHandler {
     @Override
-    public void release(ReclaimRequest release) {
+    public void onReclaimRequest(ReclaimRequest reclaimRequest) {
         executor.execute(() -> {
-            LocalReplica replica = replicas.owner(release.stream());
+            LocalReplica replica = replicas.findByStream(reclaimRequest.stream());
             if (replica == null) {
-                release.forget();
+                reclaimRequest.dropStream();
             } else {
-                replica.executor().execute(() -> replica.release(release));
+                replica.executor().execute(() -> replica.reclaim(reclaimRequest));
             }
         });
     }
 
     @Override
-    public void moved(long stream, long[] from, long[] to, Runnable done) {
-        LocalReplica replica = replicas.owner(stream);
+    public void onRecordsMoved(long stream, long[] oldPositions, long[] newPositions, Runnable onDone) {
+        LocalReplica replica = replicas.findByStream(stream);
         if (replica == null) {
-            done.run();
+            onDone.run();
         } else {
-            replica.executor().execute(() -> replica.moved(from, to, done));
+            replica.executor().execute(() -> replica.onRecordsMoved(oldPositions, newPositions, onDone));
         }
     }
 }

@@ -19,30 +19,30 @@ final class ReplicaSetFactory {
 
     ReplicaSetFactory(ClusterImage image) {
         this.image = image;
-        Map<Integer, Long> found = new HashMap<>();
-        image.nodes().values().forEach(each -> found.put(each.number(), each.boot()));
-        this.boots = Map.copyOf(found);
+        Map<Integer, Long> bootsByNode = new HashMap<>();
+        image.nodes().values().forEach(node -> bootsByNode.put(node.number(), node.boot()));
+        this.boots = Map.copyOf(bootsByNode);
     }
 
-    ReplicaSet of(QueuePlacement placement) {
+    ReplicaSet create(QueuePlacement placement) {
         List<ReplicaSet.Replica> replicas = new ArrayList<>();
-        for (Replica each : placement.replicas()) {
-            ClusterNode node = image.node(each.node());
+        for (Replica replica : placement.replicas()) {
+            ClusterNode node = image.node(replica.node());
             if (node != null) {
                 replicas.add(new ReplicaSet.Replica(
                         node.number(),
                         node.boot(),
                         node.isLive(),
-                        each.generation(),
-                        each.isInSync(),
-                        each.isAbandoned()));
+                        replica.generation(),
+                        replica.isInSync(),
+                        replica.isAbandoned()));
             }
         }
         ClusterNode leader = placement.leader() == null ? null : image.node(placement.leader());
         return new ReplicaSet(
                 placement.incarnation(),
                 placement.epoch(),
-                leader == null ? ReplicaSet.NOBODY : leader.number(),
+                leader == null ? ReplicaSet.NO_NODE : leader.number(),
                 placement.version(),
                 placement.isOpened(),
                 placement.lossyEpoch(),

@@ -19,122 +19,125 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicationService implements PeerService, PeerListener {
     /** Handled frames whose credit is not given back yet. Bound: the windows of all links. */
-    private final ConcurrentLinkedQueue<WithheldCredit> held = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<WithheldCredit> withheldCredits = new ConcurrentLinkedQueue<>();
 
     private final ReplicaRegistry replicas;
-    private final EarlyHelloBuffer early;
+    private final EarlyHelloBuffer earlyHellos;
     private final ReplicaContext context;
 
     private record WithheldCredit(PeerLink link, TrafficClass trafficClass, int bytes) {}
 
-    ReplicationService(ReplicaRegistry replicas, EarlyHelloBuffer early, ReplicaContext context) {
-        this.early = early;
+    ReplicationService(ReplicaRegistry replicas, EarlyHelloBuffer earlyHellos, ReplicaContext context) {
+        this.earlyHellos = earlyHellos;
         this.replicas = replicas;
         this.context = context;
-        context.journal.addRelievedListener(this::relieved);
+        context.journal.addCongestionClearedListener(this::returnWithheldCredits);
     }
 
     @Override
-    public boolean releasesItself() {
+    public boolean releasesCreditManually() {
         return true;
     }
 
     @Override
-    public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer in) {
+    public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in) {
         dispatch(link, trafficClass, in, null, in.remaining());
     }
 
     @Override
-    public void onSharedFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte[] body, int creditBytes) {
-        dispatch(link, trafficClass, in, body, creditBytes);
+    public void onSharedFrame(
+            PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte[] sharedBody, int creditBytes) {
+        dispatch(link, trafficClass, in, sharedBody, creditBytes);
     }
 
-    private void dispatch(PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte @Nullable [] body, int bytes) {
+    private void dispatch(
+            PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte @Nullable [] sharedBody, int bytes) {
         long incarnation = in.getLong();
-        int node = context.numbers().number(link.peer());
-        LocalReplica replica = node == NodeNumbers.UNKNOWN ? null : receiver(incarnation, link, node, in, body);
+        int node = context.nodeNumbers().number(link.peer());
+        LocalReplica replica =
+                node == NodeNumbers.UNKNOWN ? null : findReceiver(incarnation, link, node, in, sharedBody);
         if (replica == null) {
             // The metadata that opens the replica is on its way. The other side repeats the message.
             link.release(trafficClass, bytes);
             return;
         }
-        ReplicaMessage message = decode(in, body);
-        SerialExecutor here = link.executor();
-        if (here == replica.executor().loop()) {
-            replica.executor().run(() -> replica.fromReplica(link, node, message));
-            release(link, trafficClass, bytes);
+        ReplicaMessage message = decode(in, sharedBody);
+        SerialExecutor linkExecutor = link.executor();
+        if (linkExecutor == replica.executor().loop()) {
+            replica.executor().run(() -> replica.onReplicaMessage(link, node, message));
+            returnCredit(link, trafficClass, bytes);
         } else {
-            here.handOver(replica.executor(), () -> {
+            linkExecutor.handOver(replica.executor(), () -> {
                 // Whatever becomes of the message, the link gets its credit back.
-                replica.executor().run(() -> replica.fromReplica(link, node, message));
-                release(link, trafficClass, bytes);
+                replica.executor().run(() -> replica.onReplicaMessage(link, node, message));
+                returnCredit(link, trafficClass, bytes);
             });
         }
     }
 
-    private @Nullable LocalReplica receiver(
-            long incarnation, PeerLink link, int node, ByteBuffer in, byte @Nullable [] body) {
+    private @Nullable LocalReplica findReceiver(
+            long incarnation, PeerLink link, int node, ByteBuffer in, byte @Nullable [] sharedBody) {
         LocalReplica replica = replicas.find(incarnation);
-        if ((replica == null || !replica.isPlaced())
-                && in.remaining() <= EarlyHelloBuffer.FRAME_BYTES_MAX
-                && decode(in, body) instanceof ReplicaMessage.Hello hello) {
-            return early.keep(incarnation, link, node, hello);
+        if ((replica == null || !replica.hasPlacement())
+                && in.remaining() <= EarlyHelloBuffer.MAX_FRAME_BYTES
+                && decode(in, sharedBody) instanceof ReplicaMessage.Hello hello) {
+            return earlyHellos.bufferUnlessReady(incarnation, link, node, hello);
         }
         return replica;
     }
 
-    private static ReplicaMessage decode(ByteBuffer in, byte @Nullable [] body) {
+    private static ReplicaMessage decode(ByteBuffer in, byte @Nullable [] sharedBody) {
         return ReplicaMessageCodec.decode(
-                new RecordReader(in.array(), in.arrayOffset() + in.position(), in.remaining()).withTrailer(body));
+                new RecordReader(in.array(), in.arrayOffset() + in.position(), in.remaining()).withTrailer(sharedBody));
     }
 
     /**
      * Gives the credit of a frame back, but keeps it while the journal is congested: then leaders send less to the
      * mirrors here.
      */
-    private void release(PeerLink link, TrafficClass trafficClass, int bytes) {
+    private void returnCredit(PeerLink link, TrafficClass trafficClass, int bytes) {
         if (context.journal.isCongested()) {
-            held.add(new WithheldCredit(link, trafficClass, bytes));
+            withheldCredits.add(new WithheldCredit(link, trafficClass, bytes));
             // The journal may have been relieved before the frame was added.
             if (!context.journal.isCongested()) {
-                relieved();
+                returnWithheldCredits();
             }
         } else {
             link.release(trafficClass, bytes);
         }
     }
 
-    private void relieved() {
-        for (WithheldCredit each = held.poll(); each != null; each = held.poll()) {
-            each.link().release(each.trafficClass(), each.bytes());
+    private void returnWithheldCredits() {
+        for (WithheldCredit credit = withheldCredits.poll(); credit != null; credit = withheldCredits.poll()) {
+            credit.link().release(credit.trafficClass(), credit.bytes());
         }
     }
 
     @Override
-    public void linkUp(PeerLink link) {
-        int node = context.numbers().number(link.peer());
+    public void onLinkUp(PeerLink link) {
+        int node = context.nodeNumbers().number(link.peer());
         if (node != NodeNumbers.UNKNOWN) {
             replicas.all()
                     .forEach(replica ->
-                            link.executor().handOver(replica.executor(), () -> replica.connected(link, node)));
+                            link.executor().handOver(replica.executor(), () -> replica.onLinkUp(link, node)));
         }
     }
 
     @Override
-    public void linkDown(PeerLink link) {
-        context.sync.dispatch();
-        int node = context.numbers().number(link.peer());
+    public void onLinkDown(PeerLink link) {
+        context.syncScheduler.dispatch();
+        int node = context.nodeNumbers().number(link.peer());
         if (node != NodeNumbers.UNKNOWN) {
             replicas.all()
                     .forEach(replica ->
-                            link.executor().handOver(replica.executor(), () -> replica.disconnected(link, node)));
+                            link.executor().handOver(replica.executor(), () -> replica.onLinkDown(link, node)));
         }
     }
 
     @Override
-    public void writable(PeerLink link, TrafficClass trafficClass) {
+    public void onWritable(PeerLink link, TrafficClass trafficClass) {
         if (trafficClass == TrafficClass.BACKFILL) {
-            context.sync.dispatch();
+            context.syncScheduler.dispatch();
         }
     }
 }

@@ -7,38 +7,38 @@ import java.util.List;
 /**
  * The state of a queue's replicas, as its leader sees it.
  *
- * @param held how many messages the leader has
- * @param lacking how many messages it is known to lack while a replica is abandoned; 0 if none, or unknown
- * @param uncommitted how many events some needed replica has not received yet
- * @param sinceCommit the time since the last commit, or since the leadership began
- * @param stall for how long events have waited without any commit
+ * @param messageCount how many messages the leader has
+ * @param leaderMissingCount how many messages it is known to lack while a replica is abandoned; 0 if none, or unknown
+ * @param uncommittedEvents how many events some needed replica has not received yet
+ * @param timeSinceCommit the time since the last commit, or since the leadership began
+ * @param stallTime for how long events have waited without any commit
  * @param mirrors the mirrors with a session
  */
 public record ReplicationStatus(
         NodeName leader,
         long epoch,
-        long held,
-        long lacking,
-        int uncommitted,
-        Duration sinceCommit,
-        Duration stall,
+        long messageCount,
+        long leaderMissingCount,
+        int uncommittedEvents,
+        Duration timeSinceCommit,
+        Duration stallTime,
         List<Mirror> mirrors) {
     /**
      * The state of one mirror.
      *
-     * @param missing how many messages it lacks
+     * @param missingCount how many messages it lacks
      * @param isSynchronising whether the leader is sending them
-     * @param bytesLeft the size of their bodies, estimated by the average of the queue
+     * @param remainingBytes the size of their bodies, estimated by the average of the queue
      * @param bytesPerSecond the speed of sending since the status was asked for last
-     * @param unansweredEvents events that it was sent and has not acknowledged
-     * @param unansweredBytes their size
+     * @param unackedEvents events that it was sent and has not acknowledged
+     * @param unackedBytes their size
      */
     public record Mirror(
             NodeName node,
-            long missing,
+            long missingCount,
             boolean isSynchronising,
-            long bytesLeft,
+            long remainingBytes,
             long bytesPerSecond,
-            long unansweredEvents,
-            long unansweredBytes) {}
+            long unackedEvents,
+            long unackedBytes) {}
 }

@@ -18,13 +18,13 @@ import java.util.concurrent.CompletableFuture;
  * <p>Owned by the queue's executor. Bound: one entry for each page that is not on disk yet.
  */
 final class RestoreHandler {
-    private record PendingPage(MessageId point, Progress progress, CompletableFuture<Progress> answer) {}
+    private record PendingPage(MessageId lastEvent, Progress progress, CompletableFuture<Progress> future) {}
 
     private final LeaderCore core;
     private final QueueLeader queue;
-    private final ArrayDeque<PendingPage> waiting = new ArrayDeque<>(0);
+    private final ArrayDeque<PendingPage> pendingPages = new ArrayDeque<>(0);
     private QueueSettings settings;
-    private boolean areLimitsSuspended;
+    private boolean limitsSuspended;
 
     RestoreHandler(LeaderCore core, QueueLeader queue, QueueSettings settings) {
         this.core = core;
@@ -34,58 +34,58 @@ final class RestoreHandler {
 
     /** Before the queue starts. An earlier leader may have suspended the limits. */
     void start() {
-        suspendLimits(RestorePublishIds.isLast(core.state()));
+        setLimitsSuspended(RestorePublishIds.endsWithRestore(core.state()));
     }
 
     /** Passes new settings on to the queue. */
-    void configure(QueueSettings next) {
-        areLimitsSuspended &=
-                next.lengthMax() == settings.lengthMax() && next.lengthBytesMax() == settings.lengthBytesMax();
-        settings = next;
-        queue.configure(areLimitsSuspended ? next.withoutLengthLimits() : next);
+    void configure(QueueSettings newSettings) {
+        limitsSuspended &= newSettings.maxLength() == settings.maxLength()
+                && newSettings.maxLengthBytes() == settings.maxLengthBytes();
+        settings = newSettings;
+        queue.configure(limitsSuspended ? newSettings.withoutLengthLimits() : newSettings);
     }
 
     /** Before a publish. */
-    void publishing() {
-        suspendLimits(false);
+    void beforePublish() {
+        setLimitsSuspended(false);
     }
 
-    private void suspendLimits(boolean areSuspended) {
-        if (areLimitsSuspended != areSuspended) {
-            areLimitsSuspended = areSuspended;
+    private void setLimitsSuspended(boolean suspended) {
+        if (limitsSuspended != suspended) {
+            limitsSuspended = suspended;
             configure(settings);
         }
     }
 
-    void put(RestorePage page, CompletableFuture<Progress> answer) {
-        if (core.isRefusing()) {
-            answer.completeExceptionally(
+    void put(RestorePage page, CompletableFuture<Progress> future) {
+        if (core.isRefusingPublishes()) {
+            future.completeExceptionally(
                     new QueueUnavailableException("its leader is moving, or has no majority of the cluster"));
             return;
         }
-        long restored = RestorePublishIds.count(core.state(), page.restore());
-        long next = restored + 1 - page.first();
-        for (; next >= 0 && next < page.messages().size(); next++) {
-            suspendLimits(true);
-            queue.restore(page.messages().get((int) next), RestorePublishIds.of(page.restore(), ++restored));
+        long restoredCount = RestorePublishIds.restoredCount(core.state(), page.restoreId());
+        long index = restoredCount + 1 - page.firstNumber();
+        for (; index >= 0 && index < page.messages().size(); index++) {
+            setLimitsSuspended(true);
+            queue.restore(page.messages().get((int) index), RestorePublishIds.of(page.restoreId(), ++restoredCount));
         }
         QueueCounts counts = queue.counts(); // this also keeps x-expires from deleting the queue
-        Progress progress = new Progress(restored, counts.ready() + counts.unacked());
-        waiting.add(new PendingPage(core.state().end(), progress, answer));
+        Progress progress = new Progress(restoredCount, counts.ready() + counts.unacked());
+        pendingPages.add(new PendingPage(core.state().end(), progress, future));
     }
 
     /** Answers the pages that are on all needed disks. */
     void endOfBatch() {
-        while (!waiting.isEmpty() && waiting.element().point.compareTo(core.durable()) <= 0) {
-            PendingPage done = waiting.remove();
-            done.answer.complete(done.progress);
+        while (!pendingPages.isEmpty() && pendingPages.element().lastEvent.compareTo(core.durable()) <= 0) {
+            PendingPage page = pendingPages.remove();
+            page.future.complete(page.progress);
         }
     }
 
     /** The leadership is over. */
-    void end() {
-        waiting.forEach(each -> each.answer.completeExceptionally(leaderChanged()));
-        waiting.clear();
+    void close() {
+        pendingPages.forEach(page -> page.future.completeExceptionally(leaderChanged()));
+        pendingPages.clear();
     }
 
     static QueueUnavailableException leaderChanged() {

@@ -8,12 +8,12 @@ import java.util.List;
  * Messages for the end of a queue, past its limits. The queue takes each number of a restore once, and in order. So a page
  * may be sent again, also after a restart or to the next leader. A page without messages asks for the progress.
  *
- * @param restore the same for all pages of one restore, and for no other
- * @param first the number of the first message, from 1
+ * @param restoreId the same for all pages of one restore, and for no other
+ * @param firstNumber the number of the first message, from 1
  */
-public record RestorePage(long restore, long first, List<SavedMessage> messages) {
+public record RestorePage(long restoreId, long firstNumber, List<SavedMessage> messages) {
     public RestorePage {
-        if (restore < 0 || restore >= RestorePublishIds.IDS || first < 1) {
+        if (restoreId < 0 || restoreId >= RestorePublishIds.RESTORE_ID_LIMIT || firstNumber < 1) {
             throw new IllegalArgumentException("a restore needs an id from 0 to below 2^62, and numbers from 1");
         }
     }

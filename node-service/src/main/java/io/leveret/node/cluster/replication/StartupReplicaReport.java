@@ -20,61 +20,62 @@ import org.slf4j.LoggerFactory;
 /**
  * What a starting node tells the cluster of its replicas, once it has sorted them out. Immutable.
  *
- * @param incomplete incarnations of the queues whose replica here may lack what the metadata says that it has
- * @param brought see {@link ClusterCommand.NodeBack#replicas}
+ * @param incompleteQueues incarnations of the queues whose replica here may lack what the metadata says that it has
+ * @param replicasToMerge see {@link ClusterCommand.NodeBack#replicas}
  */
-record StartupReplicaReport(Set<Long> incomplete, Map<Long, Long> brought) {
-    static final StartupReplicaReport WHOLE = new StartupReplicaReport(Set.of(), Map.of());
+record StartupReplicaReport(Set<Long> incompleteQueues, Map<Long, Long> replicasToMerge) {
+    static final StartupReplicaReport EMPTY = new StartupReplicaReport(Set.of(), Map.of());
 
     private static final Logger LOG = LoggerFactory.getLogger(StartupReplicaReport.class);
 
     /**
      * Deletes the replicas that were removed, and sets those aside that nobody knows. Blocks.
      *
-     * @param own what the data folder said before this start
-     * @param isReturning see {@link ReplicaRetentionPolicy#atStart}
+     * @param storedMetadata what the data folder said before this start
+     * @param isReturning see {@link ReplicaRetentionPolicy#verdictsAtStartup}
      */
-    static StartupReplicaReport sortOut(
+    static StartupReplicaReport applyRetention(
             StoredReplicas stored,
             ReplicaRetentionPolicy retention,
-            StoredMetadata own,
+            StoredMetadata storedMetadata,
             boolean isReturning,
             SetAsideStore setAside)
             throws IOException {
-        List<ReplicaRetentionPolicy.StoredReplica> found = stored.list(own);
-        Map<Long, ReplicaRetentionPolicy.Verdict> verdicts = retention.atStart(found, isReturning);
-        Map<Long, Long> brought = new HashMap<>();
-        for (ReplicaRetentionPolicy.StoredReplica each : found) {
-            ReplicaRetentionPolicy.Verdict verdict = verdicts.get(each.generation());
+        List<ReplicaRetentionPolicy.StoredReplica> candidates = stored.list(storedMetadata);
+        Map<Long, ReplicaRetentionPolicy.Verdict> verdicts = retention.verdictsAtStartup(candidates, isReturning);
+        Map<Long, Long> replicasToMerge = new HashMap<>();
+        for (ReplicaRetentionPolicy.StoredReplica replica : candidates) {
+            ReplicaRetentionPolicy.Verdict verdict = verdicts.get(replica.generation());
             if (verdict == ReplicaRetentionPolicy.Verdict.MERGE) {
                 LOG.warn(
                         "queue {}: merging {} messages from this data directory into the queue",
-                        nameOf(each),
-                        each.messages());
-                brought.put(each.incarnation(), each.generation());
+                        nameOf(replica),
+                        replica.messages());
+                replicasToMerge.put(replica.incarnation(), replica.generation());
             } else if (verdict == ReplicaRetentionPolicy.Verdict.SET_ASIDE) {
                 stored.copyTo(
                         setAside,
-                        each,
+                        replica,
                         retention.storeId(),
-                        own,
+                        storedMetadata,
                         isReturning
                                 ? "the cluster went on without this data directory, and cannot merge its copy of the queue"
                                 : "the metadata of the cluster does not know this data directory's copy of the queue");
-                stored.drop(each.generation());
+                stored.drop(replica.generation());
             } else if (verdict == ReplicaRetentionPolicy.Verdict.DELETE) {
-                stored.drop(each.generation());
+                stored.drop(replica.generation());
             }
         }
-        Set<Long> incomplete = new HashSet<>(stored.damaged().incarnations(retention.image(), retention.self()));
-        retention.assigned().forEach((generation, queue) -> {
+        Set<Long> incompleteQueues =
+                new HashSet<>(stored.corruptReplicas().incarnations(retention.image(), retention.self()));
+        retention.assignedQueues().forEach((generation, queue) -> {
             QueueDefinition definition = retention.image().definitions().queue(queue.queue());
             boolean isMissing = !stored.states().containsKey(generation);
             if (definition != null && definition.isDurable() && (isReturning || isMissing)) {
-                incomplete.add(queue.incarnation());
+                incompleteQueues.add(queue.incarnation());
             }
         });
-        return new StartupReplicaReport(Set.copyOf(incomplete), Map.copyOf(brought));
+        return new StartupReplicaReport(Set.copyOf(incompleteQueues), Map.copyOf(replicasToMerge));
     }
 
     private static Object nameOf(ReplicaRetentionPolicy.StoredReplica replica) {
@@ -83,9 +84,9 @@ record StartupReplicaReport(Set<Long> incomplete, Map<Long, Long> brought) {
     }
 
     /** The command by which the node is up. */
-    ClusterCommand command(MetadataStore store, NodeRole role) {
-        ClusterCommand.NodeUp up =
-                new ClusterCommand.NodeUp(store.localNode(), store.boot(), store.storeId(), role, incomplete);
-        return brought.isEmpty() ? up : new ClusterCommand.NodeBack(up, brought);
+    ClusterCommand toCommand(MetadataStore store, NodeRole role) {
+        ClusterCommand.NodeUp nodeUp =
+                new ClusterCommand.NodeUp(store.localNode(), store.boot(), store.storeId(), role, incompleteQueues);
+        return replicasToMerge.isEmpty() ? nodeUp : new ClusterCommand.NodeBack(nodeUp, replicasToMerge);
     }
 }

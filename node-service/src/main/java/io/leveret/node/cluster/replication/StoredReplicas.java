@@ -35,13 +35,13 @@ import org.slf4j.LoggerFactory;
 public final class StoredReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(StoredReplicas.class);
 
-    private static final int PAGE_MESSAGES = 1_000;
-    private static final int PAGE_BYTES = 8 << 20;
-    private static final int PROGRESS_EVERY_BYTES = 1 << 30;
-    private static final int ID_LETTERS = 8;
+    private static final int MAX_PAGE_MESSAGES = 1_000;
+    private static final int MAX_PAGE_BYTES = 8 << 20;
+    private static final int PROGRESS_LOG_INTERVAL_BYTES = 1 << 30;
+    private static final int ID_LENGTH = 8;
 
     private final Journal journal;
-    private final CorruptReplicas damaged;
+    private final CorruptReplicas corruptReplicas;
     /** By generation. */
     private final Map<Long, ReplicaState> states;
 
@@ -53,31 +53,32 @@ public final class StoredReplicas {
         this.journal = journal;
         RecoveryReport report = journal.recover(recovery);
         this.states = recovery.finish();
-        this.damaged = new CorruptReplicas(Map.copyOf(recovery.damaged()), report.isWholeDamaged());
+        this.corruptReplicas =
+                new CorruptReplicas(Map.copyOf(recovery.corruptStreams()), report.hasUnattributedCorruption());
         states.keySet().forEach(each -> incarnations.put(each, recovery.incarnation(each)));
     }
 
-    CorruptReplicas damaged() {
-        return damaged;
+    CorruptReplicas corruptReplicas() {
+        return corruptReplicas;
     }
 
     Map<Long, ReplicaState> states() {
         return states;
     }
 
-    /** @param names tells the names of the queues */
-    public List<ReplicaRetentionPolicy.StoredReplica> list(StoredMetadata names) {
-        List<ReplicaRetentionPolicy.StoredReplica> all = new ArrayList<>();
+    /** @param metadata tells the names of the queues */
+    public List<ReplicaRetentionPolicy.StoredReplica> list(StoredMetadata metadata) {
+        List<ReplicaRetentionPolicy.StoredReplica> result = new ArrayList<>();
         new TreeMap<>(states).forEach((generation, state) -> {
             long incarnation = incarnations.getOrDefault(generation, 0L);
-            QueueDefinition queue = names.queues().get(incarnation);
-            all.add(new ReplicaRetentionPolicy.StoredReplica(
+            QueueDefinition queue = metadata.queues().get(incarnation);
+            result.add(new ReplicaRetentionPolicy.StoredReplica(
                     generation,
                     incarnation,
                     queue == null ? null : queue.name(),
                     state.queue().live().count()));
         });
-        return all;
+        return result;
     }
 
     /** Deletes a replica. */
@@ -88,20 +89,20 @@ public final class StoredReplicas {
 
     /** Copies the messages of a replica, which stays in the journal. */
     public SetAsideQueue copyTo(
-            SetAsideStore folder,
+            SetAsideStore setAside,
             ReplicaRetentionPolicy.StoredReplica replica,
             UUID storeId,
-            StoredMetadata names,
+            StoredMetadata metadata,
             String reason)
             throws IOException {
         ReplicaState state = Objects.requireNonNull(states.get(replica.generation()));
-        String content = storeId + " " + replica.generation() + " " + state.end() + " " + replica.messages();
-        String id = UUID.nameUUIDFromBytes(content.getBytes(StandardCharsets.UTF_8))
+        String fingerprint = storeId + " " + replica.generation() + " " + state.end() + " " + replica.messages();
+        String id = UUID.nameUUIDFromBytes(fingerprint.getBytes(StandardCharsets.UTF_8))
                 .toString()
-                .substring(0, ID_LETTERS);
-        SetAsideQueue copied = folder.add(
+                .substring(0, ID_LENGTH);
+        SetAsideQueue copied = setAside.add(
                 id + Long.toHexString(replica.generation()),
-                names.queues().get(replica.incarnation()),
+                metadata.queues().get(replica.incarnation()),
                 reason,
                 new MessageReader(replica, state.queue().live()));
         if (copied.messages() < replica.messages()) {
@@ -117,67 +118,67 @@ public final class StoredReplicas {
     private final class MessageReader implements SetAsideStore.Source {
         private final ReplicaRetentionPolicy.StoredReplica replica;
         private final LiveMessages live;
-        private @Nullable LiveMessage next;
+        private @Nullable LiveMessage nextMessage;
         private long count;
-        private long unloggedBytes;
+        private long bytesSinceLastLog;
 
         MessageReader(ReplicaRetentionPolicy.StoredReplica replica, LiveMessages live) {
             this.replica = replica;
             this.live = live;
-            this.next = live.first();
+            this.nextMessage = live.first();
         }
 
         @Override
         public List<SetAsideStore.StoredMessage> next() {
-            List<SetAsideStore.StoredMessage> found = new ArrayList<>();
-            while (found.isEmpty() && next != null) {
-                read(page(), found);
+            List<SetAsideStore.StoredMessage> messages = new ArrayList<>();
+            while (messages.isEmpty() && nextMessage != null) {
+                read(nextPage(), messages);
             }
-            if (unloggedBytes > PROGRESS_EVERY_BYTES) {
+            if (bytesSinceLastLog > PROGRESS_LOG_INTERVAL_BYTES) {
                 LOG.info("setting messages aside: {} of {}", count, replica.messages());
-                unloggedBytes = 0;
+                bytesSinceLastLog = 0;
             }
-            return found;
+            return messages;
         }
 
-        private List<LiveMessage> page() {
+        private List<LiveMessage> nextPage() {
             List<LiveMessage> page = new ArrayList<>();
             long bytes = 0;
-            while (next != null && page.size() < PAGE_MESSAGES && bytes < PAGE_BYTES) {
-                page.add(next);
-                bytes += next.bytes();
-                next = live.next(next.id());
+            while (nextMessage != null && page.size() < MAX_PAGE_MESSAGES && bytes < MAX_PAGE_BYTES) {
+                page.add(nextMessage);
+                bytes += nextMessage.bytes();
+                nextMessage = live.next(nextMessage.id());
             }
             count += page.size();
-            unloggedBytes += bytes;
+            bytesSinceLastLog += bytes;
             return page;
         }
 
-        private void read(List<LiveMessage> page, List<SetAsideStore.StoredMessage> found) {
+        private void read(List<LiveMessage> page, List<SetAsideStore.StoredMessage> messages) {
             CompletableFuture<Boolean> finished = new CompletableFuture<>();
             journal.read(
                     replica.generation(),
                     page.stream().mapToLong(LiveMessage::position).toArray(),
                     new ReadCallback() {
                         @Override
-                        public void record(int index, int type, ByteBuffer payload) {
-                            Message message = ReplicaRecordCodec.tail(ReplicaRecordCodec.decode(payload));
+                        public void onRecord(int index, int type, ByteBuffer payload) {
+                            Message message = ReplicaRecordCodec.messageOf(ReplicaRecordCodec.decode(payload));
                             if (message != null) {
-                                found.add(new SetAsideStore.StoredMessage(
+                                messages.add(new SetAsideStore.StoredMessage(
                                         message, page.get(index).expiresAtMillis()));
                             }
                         }
 
                         @Override
-                        public void damaged(int index, String why) {
+                        public void onCorrupt(int index, String reason) {
                             LOG.error(
                                     "cannot read message {} to set it aside: {}",
                                     page.get(index).id(),
-                                    why);
+                                    reason);
                         }
 
                         @Override
-                        public void finished() {
+                        public void onFinished() {
                             finished.complete(true);
                         }
                     });

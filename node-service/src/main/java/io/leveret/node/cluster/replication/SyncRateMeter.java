@@ -7,25 +7,26 @@ import java.util.concurrent.TimeUnit;
  * its result.
  */
 final class SyncRateMeter {
-    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private boolean isBegun;
-    private long atNanos;
-    private long missing;
-    private long perSecond;
+    private boolean hasSample;
+    private long lastSampleNanos;
+    private long lastMissingCount;
+    private long messagesPerSecond;
 
     /** @return messages per second */
-    long look(long now, long missingNow) {
-        long passed = now - atNanos;
-        if (isBegun && passed < INTERVAL_NANOS) {
-            return perSecond;
+    long sample(long now, long missingCount) {
+        long elapsedNanos = now - lastSampleNanos;
+        if (hasSample && elapsedNanos < MIN_INTERVAL_NANOS) {
+            return messagesPerSecond;
         }
-        if (isBegun) {
-            perSecond = Math.max(0, missing - missingNow) * TimeUnit.SECONDS.toNanos(1) / passed;
+        if (hasSample) {
+            messagesPerSecond =
+                    Math.max(0, lastMissingCount - missingCount) * TimeUnit.SECONDS.toNanos(1) / elapsedNanos;
         }
-        isBegun = true;
-        atNanos = now;
-        missing = missingNow;
-        return perSecond;
+        hasSample = true;
+        lastSampleNanos = now;
+        lastMissingCount = missingCount;
+        return messagesPerSecond;
     }
 }

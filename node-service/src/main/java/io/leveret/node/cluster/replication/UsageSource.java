@@ -9,11 +9,11 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface UsageSource {
     /** A live node has a consumer, or expects one back. The results of several nodes combine to their minimum. */
-    long CONSUMED = -2;
+    long IN_USE = -2;
 
     /** A live node has not responded, or cannot tell yet. */
     long UNKNOWN = -1;
 
-    /** Completes with the nanoseconds since the last use, {@link #CONSUMED} or {@link #UNKNOWN}. Never fails. */
+    /** Completes with the nanoseconds since the last use, {@link #IN_USE} or {@link #UNKNOWN}. Never fails. */
     CompletionStage<Long> idleNanos(long incarnation);
 }

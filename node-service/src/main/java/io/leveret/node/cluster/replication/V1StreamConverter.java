@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  */
 public final class V1StreamConverter implements V1JournalConverter.PayloadConverter {
     @Override
-    public int record(long stream, int type, ByteBuffer payload) {
+    public int convertRecord(long stream, int type, ByteBuffer payload) {
         if (type == ReplicaDisk.BEGIN) {
             payload.putLong(0, stream);
         }
@@ -17,7 +17,7 @@ public final class V1StreamConverter implements V1JournalConverter.PayloadConver
     }
 
     @Override
-    public void checkpoint(long stream, ByteBuffer state) {
+    public void convertCheckpoint(long stream, ByteBuffer state) {
         if (state.hasRemaining()) {
             state.putLong(0, stream);
         }

@@ -29,27 +29,28 @@ public record AtRiskQueue(QueueName queue, Kind kind) {
     /** Those of a node that is down, by name. */
     public static List<AtRiskQueue> of(ClusterImage image, NodeName node) {
         SafetyAnalysis safety = new SafetyAnalysis(image);
-        Set<QueueName> forced =
+        Set<QueueName> forcedPromotions =
                 image.apply(image.index() + 1, new ClusterCommand.ForgetNode(node)).delta().promotions().stream()
-                        .filter(each -> each.kind() == Promotion.Kind.FORCED)
+                        .filter(promotion -> promotion.kind() == Promotion.Kind.FORCED)
                         .map(Promotion::queue)
                         .collect(Collectors.toSet());
-        List<AtRiskQueue> found = new ArrayList<>();
-        for (QueuePlacement each : image.placements().values()) {
-            Replica own = each.replica(node);
-            if (own == null) {
+        List<AtRiskQueue> atRisk = new ArrayList<>();
+        for (QueuePlacement placement : image.placements().values()) {
+            Replica replica = placement.replica(node);
+            if (replica == null) {
                 continue;
             }
-            if (each.replicas().size() == 1) {
-                found.add(new AtRiskQueue(
-                        each.queue(), safety.of(each).mirroring() == null ? Kind.UNMIRRORED : Kind.NO_MIRROR));
-            } else if (own.isAbandoned()
-                    || each.replicas().stream().noneMatch(other -> !other.equals(own) && other.isHolder())) {
-                found.add(new AtRiskQueue(each.queue(), Kind.NOT_IN_SYNC));
-            } else if (forced.contains(each.queue())) {
-                found.add(new AtRiskQueue(each.queue(), Kind.STALE_PROMOTION));
+            if (placement.replicas().size() == 1) {
+                atRisk.add(new AtRiskQueue(
+                        placement.queue(),
+                        safety.conditionOf(placement).mirroring() == null ? Kind.UNMIRRORED : Kind.NO_MIRROR));
+            } else if (replica.isAbandoned()
+                    || placement.replicas().stream().noneMatch(other -> !other.equals(replica) && other.isHolder())) {
+                atRisk.add(new AtRiskQueue(placement.queue(), Kind.NOT_IN_SYNC));
+            } else if (forcedPromotions.contains(placement.queue())) {
+                atRisk.add(new AtRiskQueue(placement.queue(), Kind.STALE_PROMOTION));
             }
         }
-        return found;
+        return atRisk;
     }
 }

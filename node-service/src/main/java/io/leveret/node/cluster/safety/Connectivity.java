@@ -17,22 +17,23 @@ import java.util.stream.Stream;
  * The state of the network between the nodes that the metadata records as live. Immutable.
  *
  * @param brokenLinks links between nodes that both respond
- * @param silent nodes that do not respond. They may have failed, so their links count neither as working nor as broken.
+ * @param unresponsiveNodes nodes that do not respond. They may have failed, so their links count neither as working nor as broken.
  */
-public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> silent) {
+public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> unresponsiveNodes) {
     /** All live nodes reach each other. */
-    public static final Connectivity COMPLETE = new Connectivity(List.of(), List.of());
+    public static final Connectivity FULLY_CONNECTED = new Connectivity(List.of(), List.of());
 
-    /** @param reported by either end. Of several reports about one link, the first provides the cause. */
-    public static Connectivity of(Collection<BrokenLink> reported, Collection<NodeName> silent) {
+    /** @param reportedLinks by either end. Of several reports about one link, the first provides the cause. */
+    public static Connectivity of(Collection<BrokenLink> reportedLinks, Collection<NodeName> unresponsiveNodes) {
         Set<BrokenLink> distinct =
                 new TreeSet<>(Comparator.comparing(BrokenLink::node).thenComparing(BrokenLink::peer));
-        distinct.addAll(reported);
+        distinct.addAll(reportedLinks);
         return new Connectivity(
-                notInvolving(distinct, silent), silent.stream().sorted().toList());
+                linksNotInvolving(distinct, unresponsiveNodes),
+                unresponsiveNodes.stream().sorted().toList());
     }
 
-    private static List<BrokenLink> notInvolving(Collection<BrokenLink> links, Collection<NodeName> nodes) {
+    private static List<BrokenLink> linksNotInvolving(Collection<BrokenLink> links, Collection<NodeName> nodes) {
         return links.stream()
                 .filter(link -> nodes.stream().map(NodeName::value).noneMatch(link::involves))
                 .toList();
@@ -41,12 +42,12 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> silent) 
     /** The connectivity of the nodes that remain when these have left. */
     Connectivity without(Collection<NodeName> nodes) {
         return new Connectivity(
-                notInvolving(brokenLinks, nodes),
-                silent.stream().filter(node -> !nodes.contains(node)).toList());
+                linksNotInvolving(brokenLinks, nodes),
+                unresponsiveNodes.stream().filter(node -> !nodes.contains(node)).toList());
     }
 
-    public boolean isComplete() {
-        return brokenLinks.isEmpty() && silent.isEmpty();
+    public boolean isFullyConnected() {
+        return brokenLinks.isEmpty() && unresponsiveNodes.isEmpty();
     }
 
     /** The nodes to which this one has a broken link, sorted by name. */
@@ -61,7 +62,7 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> silent) 
     public List<String> problems() {
         return Stream.concat(
                         brokenLinks.stream().map(BrokenLink::describe),
-                        silent.stream()
+                        unresponsiveNodes.stream()
                                 .map(node -> node + " does not respond, so its state is unknown."
                                         + " Wait until it responds or is recorded as down."
                                         + " If it keeps running, check its control port and its clock."))
@@ -71,7 +72,7 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> silent) 
     /** Whether some voter could be elected: it is known to reach a majority, including itself. */
     boolean hasMajority(ClusterImage image, Collection<NodeName> voters) {
         List<NodeName> available = voters.stream()
-                .filter(node -> image.isLive(node) && !silent.contains(node))
+                .filter(node -> image.isLive(node) && !unresponsiveNodes.contains(node))
                 .toList();
         return available.stream()
                 .map(this::partitionedFrom)
@@ -98,15 +99,15 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> silent) 
                 queue.lossyEpoch(),
                 queue.isStopped(),
                 queue.replicas().stream()
-                        .map(each -> each.isInSync() && unreachable.contains(each.node())
+                        .map(replica -> replica.isInSync() && unreachable.contains(replica.node())
                                 ? new Replica(
-                                        each.node(),
-                                        each.generation(),
+                                        replica.node(),
+                                        replica.generation(),
                                         queue.version(),
                                         false,
                                         false,
-                                        each.isAbandoned())
-                                : each)
+                                        replica.isAbandoned())
+                                : replica)
                         .toList());
     }
 }

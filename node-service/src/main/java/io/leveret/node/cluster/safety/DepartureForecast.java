@@ -29,44 +29,44 @@ public final class DepartureForecast {
     }
 
     private final List<NodeName> nodes;
-    private final NodeLossSimulator trial;
-    private final SafetyAnalysis now;
-    private final SafetyAnalysis then;
+    private final NodeLossSimulator simulator;
+    private final SafetyAnalysis safetyBefore;
+    private final SafetyAnalysis safetyAfter;
     private final Connectivity connectivity;
-    private final Connectivity remaining;
+    private final Connectivity remainingConnectivity;
 
     /** Assumes that all live nodes reach each other. */
     public DepartureForecast(ClusterImage image, Departure departure, List<NodeName> nodes) {
-        this(image, Connectivity.COMPLETE, departure, nodes);
+        this(image, Connectivity.FULLY_CONNECTED, departure, nodes);
     }
 
     public DepartureForecast(ClusterImage image, Connectivity connectivity, Departure departure, List<NodeName> nodes) {
         this.connectivity = connectivity;
-        this.remaining = connectivity.without(nodes);
+        this.remainingConnectivity = connectivity.without(nodes);
         this.nodes = nodes;
-        this.trial = new NodeLossSimulator(image, nodes, departure == Departure.STOP);
-        this.now = new SafetyAnalysis(image);
-        this.then = new SafetyAnalysis(trial.nodesAfter());
+        this.simulator = new NodeLossSimulator(image, nodes, departure == Departure.STOP);
+        this.safetyBefore = new SafetyAnalysis(image);
+        this.safetyAfter = new SafetyAnalysis(simulator.imageWithNodesDown());
     }
 
     boolean keepsMajority(Collection<NodeName> voters) {
-        return remaining.hasMajority(then.image(), voters);
+        return remainingConnectivity.hasMajority(safetyAfter.image(), voters);
     }
 
     /** The broken links and silent nodes that would remain. With any, the departure is not safe. */
     public List<String> remainingProblems() {
-        return remaining.problems();
+        return remainingConnectivity.problems();
     }
 
     /** What becomes of a queue of the present image, if a majority is left. */
     public Effect effectOn(QueueCondition queue) {
-        QueueCondition after = after(queue);
+        QueueCondition after = conditionAfter(queue);
         NodeName leader = after == null ? null : after.placement().leader();
         if (after == null) {
             return queue.isTemporary() ? Effect.ENDS : Effect.DELETED;
         } else if (leader == null) {
             return Effect.STOPS;
-        } else if (!after.messagesOn().isEmpty()) {
+        } else if (!after.nodesWithMissingMessages().isEmpty()) {
             return Effect.INCOMPLETE;
         } else if (after.lacksQuorum()) {
             return Effect.NACKS;
@@ -75,35 +75,35 @@ public final class DepartureForecast {
     }
 
     /** The mirrored queues that work now, and would stop or lack messages because of these nodes. */
-    public List<QueueCondition> mirrorCritical() {
+    public List<QueueCondition> mirrorCriticalQueues() {
         return placements()
-                .filter(queue -> queue.leader() != null && needsTheNodes(queue))
-                .map(now::of)
+                .filter(queue -> queue.leader() != null && dependsOnDepartingNodes(queue))
+                .map(safetyBefore::conditionOf)
                 .filter(QueueCondition::isMirrored)
                 .toList();
     }
 
     /** The mirrored queues with a replica on these nodes. Each may be critical, if the image may be out of date. */
-    public List<QueueCondition> mirrored() {
+    public List<QueueCondition> mirroredQueues() {
         return placements()
                 .filter(queue -> nodes.stream().anyMatch(node -> queue.replica(node) != null))
-                .map(now::of)
+                .map(safetyBefore::conditionOf)
                 .filter(QueueCondition::isMirrored)
                 .toList();
     }
 
-    private boolean needsTheNodes(QueuePlacement queue) {
+    private boolean dependsOnDepartingNodes(QueuePlacement queue) {
         QueuePlacement after = placementAfter(queue);
         return after == null || after.leader() == null || nodes.stream().anyMatch(after::isAbandoned);
     }
 
     /** The queues that have an in-sync replica on these nodes, and would have too few for a publish without it. */
-    List<QueueCondition> quorumCritical() {
+    List<QueueCondition> quorumCriticalQueues() {
         return placements()
                 .filter(queue -> nodes.stream().anyMatch(queue::isInSync))
-                .map(now::of)
+                .map(safetyBefore::conditionOf)
                 .filter(queue -> {
-                    QueueCondition after = after(queue);
+                    QueueCondition after = conditionAfter(queue);
                     return after == null ? queue.lacksQuorum() : after.lacksQuorum();
                 })
                 .toList();
@@ -112,8 +112,8 @@ public final class DepartureForecast {
     public WhatIf report(Collection<NodeName> voters) {
         boolean hasMajority = keepsMajority(voters);
         Map<Effect, List<QueuePlacement>> byEffect = new TreeMap<>(placements()
-                .collect(Collectors.groupingBy(
-                        queue -> hasMajority ? effectOn(now.of(queue)) : withoutMajority(queue))));
+                .collect(Collectors.groupingBy(queue ->
+                        hasMajority ? effectOn(safetyBefore.conditionOf(queue)) : effectWithoutMajority(queue))));
         byEffect.remove(Effect.NONE);
         List<WhatIf.Affected> effects = new ArrayList<>();
         byEffect.forEach((effect, queues) -> effects.add(WhatIf.Affected.of(
@@ -121,45 +121,45 @@ public final class DepartureForecast {
                 queues.size(),
                 queues.stream()
                         .limit(WhatIf.NAMED_MAX)
-                        .map(queue -> named(queue, hasMajority))
+                        .map(queue -> toAffectedQueue(queue, hasMajority))
                         .toList())));
         boolean isSafe = hasMajority
-                && remaining.isComplete()
+                && remainingConnectivity.isFullyConnected()
                 && byEffect.keySet().stream().noneMatch(Effect::isHarmful);
         // A link that ends with the departure explains why a mirror behind it does not count.
         return new WhatIf(names(nodes), hasMajority, isSafe, effects, isSafe ? List.of() : connectivity.problems());
     }
 
     /** Every queue stops. But a transient one is gone with its last replica all the same. */
-    private Effect withoutMajority(QueuePlacement queue) {
-        return placementAfter(queue) == null ? effectOn(now.of(queue)) : Effect.STOPS;
+    private Effect effectWithoutMajority(QueuePlacement queue) {
+        return placementAfter(queue) == null ? effectOn(safetyBefore.conditionOf(queue)) : Effect.STOPS;
     }
 
-    private WhatIf.AffectedQueue named(QueuePlacement queue, boolean hasMajority) {
+    private WhatIf.AffectedQueue toAffectedQueue(QueuePlacement queue, boolean hasMajority) {
         QueuePlacement after = hasMajority ? placementAfter(queue) : null;
         NodeName leader = after == null ? null : after.leader();
         return new WhatIf.AffectedQueue(
                 queue.queue().vhost().value(),
                 queue.queue().value(),
                 leader == null ? null : leader.value(),
-                after == null ? List.of() : names(QueueCondition.messagesOn(then.image(), after)));
+                after == null ? List.of() : names(QueueCondition.nodesWithMissingMessages(safetyAfter.image(), after)));
     }
 
     private Stream<QueuePlacement> placements() {
-        return now.image().placements().values().stream();
+        return safetyBefore.image().placements().values().stream();
     }
 
     /** A mirror that cannot reach its leader can leave the in-sync set at any moment, before or after the departure. */
     private @Nullable QueuePlacement placementAfter(QueuePlacement queue) {
-        QueuePlacement after = trial.after(connectivity.withoutUnreachableMirrors(queue));
-        return after == null ? null : remaining.withoutUnreachableMirrors(after);
+        QueuePlacement after = simulator.placementAfter(connectivity.withoutUnreachableMirrors(queue));
+        return after == null ? null : remainingConnectivity.withoutUnreachableMirrors(after);
     }
 
-    private @Nullable QueueCondition after(QueueCondition queue) {
+    private @Nullable QueueCondition conditionAfter(QueueCondition queue) {
         QueuePlacement placement = placementAfter(queue.placement());
         return placement == null
                 ? null
-                : new QueueCondition(then.loads(), queue.definition(), queue.policy(), placement);
+                : new QueueCondition(safetyAfter.loads(), queue.definition(), queue.policy(), placement);
     }
 
     private static List<String> names(List<NodeName> nodes) {

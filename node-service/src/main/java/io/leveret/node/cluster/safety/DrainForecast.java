@@ -12,31 +12,34 @@ import java.util.List;
 /**
  * What a drain would do to the queues that a node leads, by the rules of the placement controller. Pure.
  *
- * @param moving the number of leaders that would move
- * @param staying the queues that no other node may lead
+ * @param movableCount the number of leaders that would move
+ * @param unmovableQueues the queues that no other node may lead
  */
-public record DrainForecast(int moving, List<QueueName> staying) {
+public record DrainForecast(int movableCount, List<QueueName> unmovableQueues) {
 
     /** @param isSynchronising whether all mirrors are going to be synchronised */
     public static DrainForecast of(ClusterImage image, NodeName node, boolean isSynchronising) {
-        SafetyAnalysis drained =
+        SafetyAnalysis afterDrain =
                 new SafetyAnalysis(image.apply(image.index() + 1, new ClusterCommand.SetDraining(node, true))
                         .image());
-        int moving = 0;
-        List<QueueName> staying = new ArrayList<>();
+        int movableCount = 0;
+        List<QueueName> unmovableQueues = new ArrayList<>();
         for (QueuePlacement queue : image.placements().values()) {
             if (!queue.isLedBy(node)) {
                 continue;
             }
-            List<NodeName> able = isSynchronising ? queue.nodes() : queue.inSync();
+            List<NodeName> candidates = isSynchronising ? queue.nodes() : queue.inSync();
             if (PlacementPlanner.successor(
-                            drained.loads(), queue, drained.of(queue).mirroring(), able)
+                            afterDrain.loads(),
+                            queue,
+                            afterDrain.conditionOf(queue).mirroring(),
+                            candidates)
                     == null) {
-                staying.add(queue.queue());
+                unmovableQueues.add(queue.queue());
             } else {
-                moving++;
+                movableCount++;
             }
         }
-        return new DrainForecast(moving, staying);
+        return new DrainForecast(movableCount, unmovableQueues);
     }
 }

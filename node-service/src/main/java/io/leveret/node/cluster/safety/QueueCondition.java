@@ -18,11 +18,11 @@ public record QueueCondition(
         PlannedLoads loads, QueueDefinition definition, EffectivePolicy policy, QueuePlacement placement) {
 
     /** The absent nodes that may have messages which the leader lacks. With any, the queue is <em>incomplete</em>. */
-    public List<NodeName> messagesOn() {
-        return messagesOn(image(), placement);
+    public List<NodeName> nodesWithMissingMessages() {
+        return nodesWithMissingMessages(image(), placement);
     }
 
-    static List<NodeName> messagesOn(ClusterImage image, QueuePlacement queue) {
+    static List<NodeName> nodesWithMissingMessages(ClusterImage image, QueuePlacement queue) {
         return queue.abandoned().stream().filter(node -> !image.isLive(node)).toList();
     }
 
@@ -32,12 +32,12 @@ public record QueueCondition(
 
     /** Whether it is mirrored, and yet only its leader has all messages. */
     public boolean isUnprotected() {
-        return liveInSync() < 2 && isMirrored();
+        return liveInSyncCount() < 2 && isMirrored();
     }
 
     /** Whether a running mirror lacks some of the leader's messages. */
     public boolean hasUnsynchronisedMirror() {
-        return placement.leader() != null && unsynchronised(placement.nodes()) > 0;
+        return placement.leader() != null && countUnsynchronised(placement.nodes()) > 0;
     }
 
     /** Without a mirroring policy it is, so that the last mirrors can be dropped. */
@@ -51,38 +51,38 @@ public record QueueCondition(
     }
 
     /** How many of these nodes run, and lack the queue's backlog. */
-    long unsynchronised(List<NodeName> nodes) {
+    long countUnsynchronised(List<NodeName> nodes) {
         return nodes.stream()
                 .filter(node -> image().isLive(node) && !placement.isInSync(node))
                 .count();
     }
 
     /** The nodes that the policy asks for, the leader first. */
-    List<NodeName> target() {
-        return PlacementPlanner.target(loads, placement, mirroring());
+    List<NodeName> targetNodes() {
+        return PlacementPlanner.targetNodes(loads, placement, mirroring());
     }
 
     /** Whether the queue has a mirror, or should have one. */
     boolean isMirrored() {
-        return placement.replicas().size() > 1 || asksForMirrors();
+        return placement.replicas().size() > 1 || requiresMirrors();
     }
 
     /** In a cluster of one data node, no policy does. */
-    boolean asksForMirrors() {
+    boolean requiresMirrors() {
         MirroringPolicy mirroring = mirroring();
         return mirroring != null && mirroring.asksForMirrors() && image().dataNodeCount() > 1;
     }
 
     /** Whether a quorum queue, or one with {@code ha-min-in-sync}, has too few replicas in sync to accept a publish. */
     boolean lacksQuorum() {
-        return isTooFew(liveInSync());
+        return isBelowQuorum(liveInSyncCount());
     }
 
-    boolean isTooFew(long inSync) {
+    boolean isBelowQuorum(long inSyncCount) {
         MirroringPolicy mirroring = mirroring();
         return mirroring != null
                 && (definition.isQuorum() || mirroring.minInSync() > 1)
-                && inSync < mirroring.neededInSync(definition.isQuorum(), image().dataNodeCount());
+                && inSyncCount < mirroring.neededInSync(definition.isQuorum(), image().dataNodeCount());
     }
 
     boolean isTemporary() {
@@ -94,10 +94,10 @@ public record QueueCondition(
                         definition.arguments());
     }
 
-    int liveInSync() {
+    int liveInSyncCount() {
         int count = 0;
-        for (Replica each : placement.replicas()) {
-            count += each.isInSync() && image().isLive(each.node()) ? 1 : 0;
+        for (Replica replica : placement.replicas()) {
+            count += replica.isInSync() && image().isLive(replica.node()) ? 1 : 0;
         }
         return count;
     }

@@ -25,12 +25,12 @@ public final class QueueSafetyClassifier {
         BROKEN
     }
 
-    private final Map<NodeName, DepartureForecast> losses = new HashMap<>();
+    private final Map<NodeName, DepartureForecast> nodeLosses = new HashMap<>();
     private final List<DepartureForecast> zoneLosses;
     private final Connectivity connectivity;
     private final boolean hasMajority;
-    private final boolean hasSpareZone;
-    private final boolean hasSpareNode;
+    private final boolean survivesZoneLoss;
+    private final boolean survivesNodeLoss;
 
     /** @param hasMajority whether this node is with a majority; if not, the image may be out of date */
     public QueueSafetyClassifier(
@@ -38,26 +38,27 @@ public final class QueueSafetyClassifier {
         this.connectivity = connectivity;
         image.nodes().keySet().stream()
                 .filter(image::isLive)
-                .forEach(node -> losses.put(
+                .forEach(node -> nodeLosses.put(
                         node,
                         new DepartureForecast(image, connectivity, DepartureForecast.Departure.LOSS, List.of(node))));
         this.zoneLosses = image.zones().values().stream()
                 .map(nodes -> new DepartureForecast(image, connectivity, DepartureForecast.Departure.LOSS, nodes))
                 .toList();
         this.hasMajority = hasMajority;
-        this.hasSpareZone = zoneLosses.stream().allMatch(loss -> loss.keepsMajority(voters));
-        this.hasSpareNode = losses.values().stream().allMatch(loss -> loss.keepsMajority(voters));
+        this.survivesZoneLoss = zoneLosses.stream().allMatch(loss -> loss.keepsMajority(voters));
+        this.survivesNodeLoss = nodeLosses.values().stream().allMatch(loss -> loss.keepsMajority(voters));
     }
 
-    public SafetyView of(QueueCondition queue, LeaderState leader) {
+    public SafetyView classify(QueueCondition queue, LeaderState leader) {
         if (!hasMajority) {
             return SafetyView.of(SafetyReason.NO_MAJORITY, Map.of(), false);
         }
-        Map<String, Effect> ifLost = new HashMap<>();
-        losses.forEach((node, loss) -> ifLost.put(node.value(), loss.effectOn(queue)));
-        ifLost.values().removeIf(Effect.NONE::equals);
-        Effect worst = ifLost.values().stream().min(Effect::compareTo).orElse(Effect.NONE);
-        return SafetyView.of(reason(queue, leader, worst), ifLost, needsSync(queue, leader));
+        Map<String, Effect> effectByLostNode = new HashMap<>();
+        nodeLosses.forEach((node, loss) -> effectByLostNode.put(node.value(), loss.effectOn(queue)));
+        effectByLostNode.values().removeIf(Effect.NONE::equals);
+        Effect worstEffect =
+                effectByLostNode.values().stream().min(Effect::compareTo).orElse(Effect.NONE);
+        return SafetyView.of(reason(queue, leader, worstEffect), effectByLostNode, needsSync(queue, leader));
     }
 
     private static boolean needsSync(QueueCondition queue, LeaderState leader) {
@@ -66,7 +67,7 @@ public final class QueueSafetyClassifier {
                         || (leader == LeaderState.SERVING && !queue.isSyncAutomatic()));
     }
 
-    private SafetyReason reason(QueueCondition queue, LeaderState leader, Effect worst) {
+    private SafetyReason reason(QueueCondition queue, LeaderState leader, Effect worstEffect) {
         if (queue.placement().leader() == null) {
             return SafetyReason.NO_LEADER;
         } else if (leader == LeaderState.BROKEN) {
@@ -75,20 +76,20 @@ public final class QueueSafetyClassifier {
             return SafetyReason.TOO_FEW_IN_SYNC;
         } else if (isLeaderUnreachable(queue)) {
             return SafetyReason.LEADER_UNREACHABLE;
-        } else if (!queue.messagesOn().isEmpty()) {
+        } else if (!queue.nodesWithMissingMessages().isEmpty()) {
             return SafetyReason.MESSAGES_AWAY;
         } else if (queue.placement().replicas().size() < 2) {
-            return queue.isTemporary() && isSilent(queue.placement().nodes())
+            return queue.isTemporary() && isAnyUnresponsive(queue.placement().nodes())
                     ? SafetyReason.NODE_SILENT
-                    : ofOneCopy(queue);
-        } else if (!connectivity.isComplete() && !queue.isUnprotected()) {
-            return ofNetwork(queue);
-        } else if (worst.isHarmful() && worst != Effect.NACKS) {
-            return ofUnprotected(queue, leader);
-        } else if (!hasSpareNode) {
+                    : singleReplicaReason(queue);
+        } else if (!connectivity.isFullyConnected() && !queue.isUnprotected()) {
+            return networkReason(queue);
+        } else if (worstEffect.isHarmful() && worstEffect != Effect.NACKS) {
+            return unprotectedReason(queue, leader);
+        } else if (!survivesNodeLoss) {
             return SafetyReason.NO_SPARE_NODE;
         }
-        return worst == Effect.NACKS ? SafetyReason.NO_SPARE_COPY : ofZones(queue);
+        return worstEffect == Effect.NACKS ? SafetyReason.NO_SPARE_COPY : zoneReason(queue);
     }
 
     /** A witness has no clients, so a link to it blocks nobody. */
@@ -101,33 +102,33 @@ public final class QueueSafetyClassifier {
                         .anyMatch(node -> node != null && node.canHoldQueues());
     }
 
-    private boolean isSilent(List<NodeName> nodes) {
-        return nodes.stream().anyMatch(connectivity.silent()::contains);
+    private boolean isAnyUnresponsive(List<NodeName> nodes) {
+        return nodes.stream().anyMatch(connectivity.unresponsiveNodes()::contains);
     }
 
     /** For a queue whose mirror is in sync, but might not be able to take over. */
-    private SafetyReason ofNetwork(QueueCondition queue) {
-        if (isSilent(queue.placement().mirrors())) {
+    private SafetyReason networkReason(QueueCondition queue) {
+        if (isAnyUnresponsive(queue.placement().mirrors())) {
             return SafetyReason.MIRROR_SILENT;
         }
         return connectivity.brokenLinks().isEmpty() ? SafetyReason.NODE_SILENT : SafetyReason.LINK_BROKEN;
     }
 
     /** For a queue that survives the loss of any node. */
-    private SafetyReason ofZones(QueueCondition queue) {
-        Effect worst = zoneLosses.stream()
+    private SafetyReason zoneReason(QueueCondition queue) {
+        Effect worstEffect = zoneLosses.stream()
                 .map(loss -> loss.effectOn(queue))
                 .min(Effect::compareTo)
                 .orElse(Effect.NONE);
-        if (worst.isHarmful() && worst != Effect.NACKS) {
+        if (worstEffect.isHarmful() && worstEffect != Effect.NACKS) {
             return SafetyReason.ONE_ZONE;
-        } else if (!hasSpareZone) {
+        } else if (!survivesZoneLoss) {
             return SafetyReason.MAJORITY_IN_ZONE;
         }
-        return worst == Effect.NACKS ? SafetyReason.QUORUM_IN_ZONE : SafetyReason.MIRRORED;
+        return worstEffect == Effect.NACKS ? SafetyReason.QUORUM_IN_ZONE : SafetyReason.MIRRORED;
     }
 
-    private static SafetyReason ofOneCopy(QueueCondition queue) {
+    private static SafetyReason singleReplicaReason(QueueCondition queue) {
         if (queue.isTemporary()) {
             return SafetyReason.TEMPORARY;
         } else if (queue.image().dataNodeCount() < 2) {
@@ -139,7 +140,7 @@ public final class QueueSafetyClassifier {
                 : SafetyReason.NO_POLICY;
     }
 
-    private static SafetyReason ofUnprotected(QueueCondition queue, LeaderState leader) {
+    private static SafetyReason unprotectedReason(QueueCondition queue, LeaderState leader) {
         if (!queue.hasLiveMirror()) {
             return SafetyReason.MIRRORS_AWAY;
         }

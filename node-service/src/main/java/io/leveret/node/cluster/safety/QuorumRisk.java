@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * What the stop of a node would take from the others: their majority, or copies that queues need for a publish. Pure.
  *
  * @param queues those that would refuse publishes
- * @param isLasting whether it is useless to wait, because all voters run and these queues have all their copies
+ * @param isPermanent whether it is useless to wait, because all voters run and these queues have all their copies
  */
-public record QuorumRisk(String reason, List<QueueCondition> queues, boolean isLasting) {
+public record QuorumRisk(String reason, List<QueueCondition> queues, boolean isPermanent) {
     public static final String NETWORK_PROBLEMS = "The remaining nodes are not known to reach each other";
 
     /** A paused node cannot know which nodes run. */
@@ -22,29 +22,33 @@ public record QuorumRisk(String reason, List<QueueCondition> queues, boolean isL
     /** Null if the node may stop. The only node of a cluster always may, as in RabbitMQ. */
     public static @Nullable QuorumRisk ofStop(
             NodeName node, Collection<NodeName> voters, ClusterImage image, Connectivity connectivity) {
-        List<NodeName> others =
+        List<NodeName> otherVoters =
                 voters.stream().filter(each -> !each.equals(node)).sorted().toList();
-        if (others.isEmpty()) {
+        if (otherVoters.isEmpty()) {
             return null;
         }
-        List<NodeName> down =
-                others.stream().filter(each -> !image.isLive(each)).toList();
+        List<NodeName> downVoters =
+                otherVoters.stream().filter(each -> !image.isLive(each)).toList();
         DepartureForecast forecast =
                 new DepartureForecast(image, connectivity, DepartureForecast.Departure.STOP, List.of(node));
-        List<QueueCondition> queues = forecast.quorumCritical();
+        List<QueueCondition> queues = forecast.quorumCriticalQueues();
         if (!forecast.remainingProblems().isEmpty()) {
             return new QuorumRisk(NETWORK_PROBLEMS, queues, false);
         }
-        boolean isLasting = down.isEmpty()
-                && connectivity.isComplete()
-                && queues.stream().allMatch(each -> each.placement().inSync().containsAll(each.target()));
+        boolean isPermanent = downVoters.isEmpty()
+                && connectivity.isFullyConnected()
+                && queues.stream()
+                        .allMatch(condition -> condition.placement().inSync().containsAll(condition.targetNodes()));
         if (!forecast.keepsMajority(voters)) {
-            String why = down.isEmpty() ? "it has two nodes and no witness" : "these nodes are down: " + down;
-            return new QuorumRisk("The cluster would pause without this node, because " + why, queues, isLasting);
+            String cause =
+                    downVoters.isEmpty() ? "it has two nodes and no witness" : "these nodes are down: " + downVoters;
+            return new QuorumRisk("The cluster would pause without this node, because " + cause, queues, isPermanent);
         }
         return queues.isEmpty()
                 ? null
                 : new QuorumRisk(
-                        "There are queues that would have too few copies in sync without this node", queues, isLasting);
+                        "There are queues that would have too few copies in sync without this node",
+                        queues,
+                        isPermanent);
     }
 }

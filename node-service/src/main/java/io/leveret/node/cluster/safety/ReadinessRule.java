@@ -19,24 +19,25 @@ public final class ReadinessRule {
      * A node becomes unready if the alternative misses at most half as many leaders, and stays so while it misses fewer. This
      * hysteresis prevents flapping when queues are declared and deleted, or when the affected clients move away.
      *
-     * @param serving the nodes that accept clients
-     * @param areClientsAffected whether a client of this node uses a queue whose leader is unreachable
+     * @param servingNodes the nodes that accept clients
+     * @param hasAffectedClients whether a client of this node uses a queue whose leader is unreachable
      */
     public void update(
             NodeName self,
             ClusterImage image,
             Connectivity connectivity,
-            Collection<NodeName> serving,
-            boolean areClientsAffected) {
-        NodeName best = serving.stream()
+            Collection<NodeName> servingNodes,
+            boolean hasAffectedClients) {
+        NodeName bestNode = servingNodes.stream()
                 .filter(node -> canServe(image, node))
                 .min(Comparator.comparingInt((NodeName node) -> unreachableLeaders(image, connectivity, node))
                         .thenComparing(Comparator.naturalOrder()))
                 .orElse(null);
-        int own = unreachableLeaders(image, connectivity, self);
-        int fewest = best == null ? own : unreachableLeaders(image, connectivity, best);
-        boolean isUnready = fewest < own && (alternative != null || (areClientsAffected && 2 * fewest <= own));
-        alternative = isUnready ? best : null;
+        int localUnreachable = unreachableLeaders(image, connectivity, self);
+        int minUnreachable = bestNode == null ? localUnreachable : unreachableLeaders(image, connectivity, bestNode);
+        boolean isUnready = minUnreachable < localUnreachable
+                && (alternative != null || (hasAffectedClients && 2 * minUnreachable <= localUnreachable));
+        alternative = isUnready ? bestNode : null;
     }
 
     /** Called when none of the node's links is broken. */

@@ -37,7 +37,7 @@ public final class SafetyAnalysis {
     }
 
     /** Matches the queue's name against the policies, so keep the result for further questions. */
-    public QueueCondition of(QueuePlacement queue) {
+    public QueueCondition conditionOf(QueuePlacement queue) {
         QueueDefinition definition =
                 Objects.requireNonNull(image.definitions().queue(queue.queue()), "the placement is from another image");
         return new QueueCondition(loads, definition, policy(definition), queue);
@@ -48,12 +48,12 @@ public final class SafetyAnalysis {
     }
 
     /** The incomplete queues, by each node whose disk they need. */
-    public Map<NodeName, List<QueueName>> incomplete() {
+    public Map<NodeName, List<QueueName>> incompleteQueuesByNode() {
         Map<NodeName, List<QueueName>> byNode = new TreeMap<>();
         if (!image.nodes().values().stream().allMatch(ClusterNode::isLive)) {
             for (QueuePlacement queue : image.placements().values()) {
-                QueueCondition.messagesOn(image, queue)
-                        .forEach(node -> byNode.computeIfAbsent(node, first -> new ArrayList<>())
+                QueueCondition.nodesWithMissingMessages(image, queue)
+                        .forEach(node -> byNode.computeIfAbsent(node, key -> new ArrayList<>())
                                 .add(queue.queue()));
             }
         }

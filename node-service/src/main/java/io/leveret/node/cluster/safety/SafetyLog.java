@@ -28,50 +28,50 @@ import org.slf4j.LoggerFactory;
  */
 public final class SafetyLog implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(SafetyLog.class);
-    private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long REMINDER_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** New leaders have taken over by then, and can count what they lack. */
-    private static final long OPENING_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long FIRST_REMINDER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final int NAMED_MAX = 5;
+    private static final int MAX_LISTED_QUEUES = 5;
 
     private final MetadataStore store;
-    private final MissingMessageCounter lacking;
+    private final MissingMessageCounter missingMessages;
     private final SerialExecutor executor;
     private @Nullable Cancellable reminder;
 
     /** Asks a local leader about how many messages it lacks; 0 if that is unknown. */
     public interface MissingMessageCounter {
-        CompletionStage<Long> of(QueueName queue);
+        CompletionStage<Long> count(QueueName queue);
     }
 
     private record Failover(Promotion.Kind kind, @Nullable NodeName from) {}
 
-    private SafetyLog(MetadataStore store, MissingMessageCounter lacking, SerialExecutor executor) {
-        this.lacking = lacking;
+    private SafetyLog(MetadataStore store, MissingMessageCounter missingMessages, SerialExecutor executor) {
+        this.missingMessages = missingMessages;
         this.store = store;
         this.executor = executor;
     }
 
     /** It ends with the executor. */
-    public static void start(MetadataStore store, MissingMessageCounter lacking, SerialExecutor executor) {
-        SafetyLog log = new SafetyLog(store, lacking, executor);
+    public static void start(MetadataStore store, MissingMessageCounter missingMessages, SerialExecutor executor) {
+        SafetyLog log = new SafetyLog(store, missingMessages, executor);
         store.addListener(log);
-        executor.execute(() -> log.remindIn(REMINDER_NANOS));
+        executor.execute(() -> log.scheduleReminder(REMINDER_INTERVAL_NANOS));
     }
 
     @Override
-    public void changed(ClusterDelta delta, ClusterImage image) {
+    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         ClusterNode self = image.node(store.localNode());
         // A starting node replays entries from before its boot.
         if (!delta.promotions().isEmpty() && self != null && self.boot() == store.boot()) {
             delta.promotions().stream()
-                    .filter(each -> each.to() == null || self.name().equals(each.to()))
+                    .filter(promotion -> promotion.to() == null || self.name().equals(promotion.to()))
                     .collect(Collectors.groupingBy(
-                            each -> new Failover(each.kind(), each.from()),
+                            promotion -> new Failover(promotion.kind(), promotion.from()),
                             Collectors.mapping(Promotion::queue, Collectors.toList())))
-                    .forEach((failover, queues) -> log(failover, named(queues)));
-            executor.execute(() -> remindIn(OPENING_NANOS));
+                    .forEach((failover, queues) -> log(failover, describeQueues(queues)));
+            executor.execute(() -> scheduleReminder(FIRST_REMINDER_DELAY_NANOS));
         }
     }
 
@@ -90,53 +90,62 @@ public final class SafetyLog implements MetadataListener {
         }
     }
 
-    private void remindIn(long nanos) {
+    private void scheduleReminder(long nanos) {
         if (reminder != null) {
             reminder.cancel();
         }
-        reminder = executor.schedule(this::remind, nanos);
+        reminder = executor.schedule(this::logReminder, nanos);
     }
 
-    private void remind() {
-        remindIn(REMINDER_NANOS);
+    private void logReminder() {
+        scheduleReminder(REMINDER_INTERVAL_NANOS);
         ClusterImage image = store.cluster();
-        new SafetyAnalysis(image).incomplete().forEach((node, all) -> {
-            List<QueueName> queues =
-                    all.stream().filter(each -> isOwn(image.placement(each))).toList();
+        new SafetyAnalysis(image).incompleteQueuesByNode().forEach((node, incompleteQueues) -> {
+            List<QueueName> queues = incompleteQueues.stream()
+                    .filter(queue -> isReportedLocally(image.placement(queue)))
+                    .toList();
             if (!queues.isEmpty()) {
-                amount(queues)
-                        .thenAccept(amount -> LOG.warn(
+                describeMissingCount(queues)
+                        .thenAccept(missingCount -> LOG.warn(
                                 "incomplete: {} older messages of {} may be only on {}. Start that node, and keep its disk",
-                                amount,
-                                named(queues),
+                                missingCount,
+                                describeQueues(queues),
                                 node));
             }
         });
     }
 
     /** Every node speaks for a queue without a leader. */
-    private boolean isOwn(@Nullable QueuePlacement queue) {
+    private boolean isReportedLocally(@Nullable QueuePlacement queue) {
         return queue != null && (queue.leader() == null || queue.isLedBy(store.localNode()));
     }
 
-    private CompletionStage<String> amount(List<QueueName> queues) {
-        List<CompletableFuture<Long>> asked = queues.stream()
-                .map(each -> lacking.of(each).exceptionally(failure -> 0L).toCompletableFuture())
+    private CompletionStage<String> describeMissingCount(List<QueueName> queues) {
+        List<CompletableFuture<Long>> pendingCounts = queues.stream()
+                .map(queue -> missingMessages
+                        .count(queue)
+                        .exceptionally(failure -> 0L)
+                        .toCompletableFuture())
                 .toList();
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenApply(all -> {
-            LongSummaryStatistics counts =
-                    asked.stream().mapToLong(CompletableFuture::join).summaryStatistics();
-            if (counts.getSum() == 0) {
-                return "an unknown number of";
-            }
-            return (counts.getMin() == 0 ? "at least " : "about ") + counts.getSum();
-        });
+        return CompletableFuture.allOf(pendingCounts.toArray(CompletableFuture[]::new))
+                .thenApply(ignored -> {
+                    LongSummaryStatistics counts = pendingCounts.stream()
+                            .mapToLong(CompletableFuture::join)
+                            .summaryStatistics();
+                    if (counts.getSum() == 0) {
+                        return "an unknown number of";
+                    }
+                    return (counts.getMin() == 0 ? "at least " : "about ") + counts.getSum();
+                });
     }
 
-    private static String named(List<QueueName> queues) {
-        String first = queues.stream().limit(NAMED_MAX).map(QueueName::toString).collect(Collectors.joining(", "));
+    private static String describeQueues(List<QueueName> queues) {
+        String listedNames = queues.stream()
+                .limit(MAX_LISTED_QUEUES)
+                .map(QueueName::toString)
+                .collect(Collectors.joining(", "));
         return queues.size() == 1
-                ? "queue " + first
-                : queues.size() + " queues (" + first + (queues.size() > NAMED_MAX ? ", ...)" : ")");
+                ? "queue " + listedNames
+                : queues.size() + " queues (" + listedNames + (queues.size() > MAX_LISTED_QUEUES ? ", ...)" : ")");
     }
 }

@@ -31,33 +31,36 @@ import tools.jackson.databind.JsonNode;
 
 /** Plans the users, vhosts and permissions of a definitions file. One thread. */
 final class AccessImportPlanner {
-    private static final String HASH = "password_hash";
+    private static final String PASSWORD_HASH = "password_hash";
 
     private final DefinitionsFile file;
     private final ImportPlan plan;
-    private final VhostInitializer newVhosts;
+    private final VhostInitializer vhostInitializer;
     private final Randomness randomness;
 
-    AccessImportPlanner(DefinitionsFile file, ImportPlan plan, VhostInitializer newVhosts, Randomness randomness) {
+    AccessImportPlanner(
+            DefinitionsFile file, ImportPlan plan, VhostInitializer vhostInitializer, Randomness randomness) {
         this.file = file;
         this.plan = plan;
-        this.newVhosts = newVhosts;
+        this.vhostInitializer = vhostInitializer;
         this.randomness = randomness;
     }
 
     /** @param importer gets all permissions in new vhosts, unless the file gives others; null for nobody */
-    void read(@Nullable UserName importer) {
-        DefinitionsImage before = plan.image();
-        plan.readLast(file.entries("users"), this::user);
-        plan.readLast(file.entries("vhosts"), this::vhost);
+    void planAll(@Nullable UserName importer) {
+        DefinitionsImage imageBefore = plan.image();
+        plan.planLastWins(file.entries("users"), this::planUser);
+        plan.planLastWins(file.entries("vhosts"), this::planVhost);
         // One after the other, because a vhost may need the user whom an earlier one has brought.
-        file.entries("vhosts").forEach(each -> plan.read(List.of(each), entry -> addDefaults(entry, before)));
-        plan.readLast(file.entries("permissions"), this::permission);
-        plan.readLast(file.entries("topic_permissions"), this::topicPermission);
-        plan.read(file.entries("vhosts"), entry -> {
+        file.entries("vhosts").forEach(each -> plan.planEach(List.of(each), entry -> addDefaults(entry, imageBefore)));
+        plan.planLastWins(file.entries("permissions"), this::planPermission);
+        plan.planLastWins(file.entries("topic_permissions"), this::planTopicPermission);
+        plan.planEach(file.entries("vhosts"), entry -> {
             VhostName vhost = new VhostName(entry.addressableName());
-            if (importer != null && before.vhost(vhost) == null && plan.image().permission(importer, vhost) == null) {
-                plan.addPart(
+            if (importer != null
+                    && imageBefore.vhost(vhost) == null
+                    && plan.image().permission(importer, vhost) == null) {
+                plan.addUpdate(
                         entry,
                         new DefinitionChange.PutPermission(
                                 new PermissionDefinition(importer, vhost, ".*", ".*", ".*")));
@@ -65,43 +68,45 @@ final class AccessImportPlanner {
         });
     }
 
-    private void user(ImportEntry entry) {
+    private void planUser(ImportEntry entry) {
         UserName name = new UserName(entry.addressableName());
-        if (!isBase64(entry.optional(HASH))) {
-            entry.refuseMember(
-                    HASH,
+        if (!isBase64(entry.optionalString(PASSWORD_HASH))) {
+            entry.refuseField(
+                    PASSWORD_HASH,
                     "not a hash. Is this a template that was not filled in? A password in clear belongs in 'password'");
             return;
         }
-        UserDefinition user = UserResource.definition(name, entry.json(), file.hashingAlgorithm(entry), randomness);
-        Map<String, Object> limits = Json.object(entry.json().path("limits"));
-        List<String> faults = Limits.faults(Limits.OF_USERS, limits);
-        if (!faults.isEmpty()) {
-            entry.refuseMember("limits", String.join("; ", faults));
+        UserDefinition user =
+                UserResource.parseDefinition(name, entry.json(), file.hashingAlgorithm(entry), randomness);
+        Map<String, Object> limits = Json.toMap(entry.json().path("limits"));
+        List<String> errors = Limits.validate(Limits.USER_LIMIT_NAMES, limits);
+        if (!errors.isEmpty()) {
+            entry.refuseField("limits", String.join("; ", errors));
             return;
         }
-        plan.add(entry, new DefinitionChange.PutUser(withKnownHash(user, entry.optional("password"))));
+        plan.add(entry, new DefinitionChange.PutUser(reuseStoredHash(user, entry.optionalString("password"))));
         limits.forEach(
-                (limit, value) -> plan.addPart(entry, new DefinitionChange.SetUserLimit(name, limit, (Long) value)));
-        user.tags().forEach(tag -> noteIfMistyped(entry, tag));
+                (limit, value) -> plan.addUpdate(entry, new DefinitionChange.SetUserLimit(name, limit, (Long) value)));
+        user.tags().forEach(tag -> warnIfMistyped(entry, tag));
         if (user.passwordHash().isEmpty()) {
             return;
         }
-        if (!PasswordHash.hasLengthOf(user.hashingAlgorithm(), user.passwordHash())) {
-            entry.note("this user cannot log in, because password_hash does not fit " + user.hashingAlgorithm()
+        if (!PasswordHash.hasValidLength(user.hashingAlgorithm(), user.passwordHash())) {
+            entry.addNote("this user cannot log in, because password_hash does not fit " + user.hashingAlgorithm()
                     + ". Correct hashing_algorithm, or set a new password");
         } else if (user.hashingAlgorithm().equals(PasswordHash.MD5)) {
-            entry.note("MD5 is weak: give this user a new password");
+            entry.addNote("MD5 is weak: give this user a new password");
         }
     }
 
     /** Any text may be a tag, so a mistyped one would silently give no rights. */
-    private static void noteIfMistyped(ImportEntry entry, String tag) {
-        String plain = Normalizer.normalize(tag, Normalizer.Form.NFKC)
+    private static void warnIfMistyped(ImportEntry entry, String tag) {
+        String normalizedTag = Normalizer.normalize(tag, Normalizer.Form.NFKC)
                 .toLowerCase(Locale.ROOT)
                 .replaceAll("[^a-z]", "");
-        if (!plain.equals(tag) && plain.matches("administrator|monitoring|policymaker|management|impersonator")) {
-            entry.note("the tag '" + tag + "' gives no rights. Did you mean " + plain + "?");
+        if (!normalizedTag.equals(tag)
+                && normalizedTag.matches("administrator|monitoring|policymaker|management|impersonator")) {
+            entry.addNote("the tag '" + tag + "' gives no rights. Did you mean " + normalizedTag + "?");
         }
     }
 
@@ -115,86 +120,91 @@ final class AccessImportPlanner {
     }
 
     /** The same password with a new salt would count as a change, and end the sessions of the user. */
-    private UserDefinition withKnownHash(UserDefinition user, String password) {
-        UserDefinition known = plan.image().user(user.name());
-        return known != null
+    private UserDefinition reuseStoredHash(UserDefinition user, String password) {
+        UserDefinition existing = plan.image().user(user.name());
+        return existing != null
                         && PasswordHash.matches(
-                                known.passwordHash(),
+                                existing.passwordHash(),
                                 user.hashingAlgorithm(),
                                 password.getBytes(StandardCharsets.UTF_8))
-                ? new UserDefinition(user.name(), known.passwordHash(), user.hashingAlgorithm(), user.tags())
+                ? new UserDefinition(user.name(), existing.passwordHash(), user.hashingAlgorithm(), user.tags())
                 : user;
     }
 
     /** Older versions export only the name of a vhost. Then its description and tags stay as they are. */
-    private void vhost(ImportEntry entry) {
+    private void planVhost(ImportEntry entry) {
         VhostName name = new VhostName(entry.addressableName());
-        JsonNode description = metadata(entry, "description");
-        JsonNode tags = metadata(entry, "tags");
-        String word = metadata(entry, "default_queue_type").asString("");
-        String type = word.equals("stream") ? null : VhostResource.queueType(word);
+        JsonNode description = vhostField(entry, "description");
+        JsonNode tags = vhostField(entry, "tags");
+        String configuredType = vhostField(entry, "default_queue_type").asString("");
+        String type = configuredType.equals("stream") ? null : VhostResource.parseQueueType(configuredType);
         if (plan.image().vhost(name) == null || !description.isMissingNode() || !tags.isMissingNode()) {
             plan.add(
                     entry,
                     new DefinitionChange.PutVhost(
-                            new VhostDefinition(name, description.asString(""), VhostResource.tags(tags))));
+                            new VhostDefinition(name, description.asString(""), VhostResource.parseTags(tags))));
         }
         VhostSettings settings = plan.image().vhostSettings(name);
-        if (!word.isEmpty() && !Objects.equals(type, settings.defaultQueueType())) {
-            plan.addPart(entry, new DefinitionChange.SetVhostSettings(name, settings.with(settings.isTraced(), type)));
+        if (!configuredType.isEmpty() && !Objects.equals(type, settings.defaultQueueType())) {
+            plan.addUpdate(
+                    entry,
+                    new DefinitionChange.SetVhostSettings(
+                            name, settings.withTracingAndQueueType(settings.isTraced(), type)));
         }
-        if (word.equals("stream")) {
-            entry.differs("its queues are classic by default, because Leveret does not support streams");
+        if (configuredType.equals("stream")) {
+            entry.markChanged("its queues are classic by default, because Leveret does not support streams");
         }
     }
 
-    private void addDefaults(ImportEntry entry, DefinitionsImage before) {
+    private void addDefaults(ImportEntry entry, DefinitionsImage imageBefore) {
         VhostName name = new VhostName(entry.addressableName());
-        if (before.vhost(name) != null || plan.image().vhost(name) == null) {
+        if (imageBefore.vhost(name) != null || plan.image().vhost(name) == null) {
             return;
         }
-        boolean hasType = VhostResource.namesQueueType(
-                metadata(entry, "default_queue_type").asString(""));
-        newVhosts.changes(name, user -> plan.image().user(user) != null, randomness).stream()
+        boolean hasType = VhostResource.specifiesQueueType(
+                vhostField(entry, "default_queue_type").asString(""));
+        vhostInitializer.initialChanges(name, user -> plan.image().user(user) != null, randomness).stream()
                 .filter(change -> !(hasType && change instanceof DefinitionChange.SetVhostSettings))
-                .forEach(change -> plan.addPart(entry, change));
+                .forEach(change -> plan.addUpdate(entry, change));
     }
 
     /** The HTTP API of RabbitMQ writes these members into the vhost, and its command line into {@code metadata}. */
-    private static JsonNode metadata(ImportEntry vhost, String member) {
+    private static JsonNode vhostField(ImportEntry vhost, String field) {
         JsonNode json = vhost.json();
-        return json.hasNonNull(member)
-                ? json.path(member)
-                : json.path("metadata").path(member);
+        return json.hasNonNull(field) ? json.path(field) : json.path("metadata").path(field);
     }
 
-    private void permission(ImportEntry entry) {
-        UnaryOperator<String> asWritten = UnaryOperator.identity();
+    private void planPermission(ImportEntry entry) {
+        UnaryOperator<String> noExpansion = UnaryOperator.identity();
         plan.add(
                 entry,
                 new DefinitionChange.PutPermission(new PermissionDefinition(
-                        new UserName(entry.text("user")),
-                        plan.vhost(entry),
-                        pattern(entry, "configure", asWritten),
-                        pattern(entry, "write", asWritten),
-                        pattern(entry, "read", asWritten))));
+                        new UserName(entry.requiredString("user")),
+                        plan.requireVhost(entry),
+                        readPattern(entry, "configure", noExpansion),
+                        readPattern(entry, "write", noExpansion),
+                        readPattern(entry, "read", noExpansion))));
     }
 
-    private void topicPermission(ImportEntry entry) {
-        UserName user = new UserName(entry.text("user"));
-        VhostName vhost = plan.vhost(entry);
-        String exchange = entry.text("exchange");
-        UnaryOperator<String> expanded = pattern -> TopicPattern.expand(pattern, user, vhost);
+    private void planTopicPermission(ImportEntry entry) {
+        UserName user = new UserName(entry.requiredString("user"));
+        VhostName vhost = plan.requireVhost(entry);
+        String exchange = entry.requiredString("exchange");
+        UnaryOperator<String> expander = pattern -> TopicPattern.expand(pattern, user, vhost);
         plan.add(
                 entry,
                 new DefinitionChange.PutTopicPermission(new TopicPermissionDefinition(
-                        user, vhost, exchange, pattern(entry, "write", expanded), pattern(entry, "read", expanded))));
+                        user,
+                        vhost,
+                        exchange,
+                        readPattern(entry, "write", expander),
+                        readPattern(entry, "read", expander))));
         if (exchange.isEmpty()) {
-            entry.note("it has no effect, because the default exchange is not a topic exchange");
+            entry.addNote("it has no effect, because the default exchange is not a topic exchange");
         }
     }
 
-    private static String pattern(ImportEntry entry, String member, UnaryOperator<String> expanded) {
-        return PermissionResource.checked(member, entry.text(member), expanded);
+    private static String readPattern(ImportEntry entry, String field, UnaryOperator<String> expander) {
+        return PermissionResource.validatePattern(field, entry.requiredString(field), expander);
     }
 }

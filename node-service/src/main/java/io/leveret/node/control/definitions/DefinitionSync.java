@@ -27,38 +27,41 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class DefinitionSync implements RemoteDefinitionsImporter {
     private static final String PERMISSIONS = "permissions";
-    private static final List<String> OF_VHOST =
+    private static final List<String> VHOST_SECTIONS =
             List.of(PERMISSIONS, "topic_permissions", "policies", "queues", "exchanges", "bindings");
 
-    private final ControlContext scope;
+    private final ControlContext context;
 
     /** Bound: the addresses that operators have set since the start of this node. */
     private final Map<ApiAddress, SourceClusterApi> clusters = new ConcurrentHashMap<>();
 
-    public DefinitionSync(ControlContext scope) {
-        this.scope = scope;
+    public DefinitionSync(ControlContext context) {
+        this.context = context;
     }
 
     @Override
-    public @Nullable String follow(ApiAddress api, VhostName vhost) {
+    public @Nullable String importDefinitions(ApiAddress api, VhostName vhost) {
         try {
-            SourceClusterApi other = clusters.get(api);
-            if (other == null) {
-                other = new SourceClusterApi(api.uri());
-                clusters.put(api, other);
+            SourceClusterApi remoteApi = clusters.get(api);
+            if (remoteApi == null) {
+                remoteApi = new SourceClusterApi(api.uri());
+                clusters.put(api, remoteApi);
             }
-            ObjectNode missing = of(other.get("/api/definitions"), vhost);
-            ObjectNode known =
-                    of(Json.parse(Json.bytes(DefinitionsExport.all(scope.store().image(), scope.version()))), vhost);
-            missing.properties().forEach(kind -> {
-                Set<JsonNode> here = new HashSet<>(known.path(kind.getKey()).values());
-                ((ArrayNode) kind.getValue()).removeIf(here::contains);
+            ObjectNode missing = filterByVhost(remoteApi.get("/api/definitions"), vhost);
+            ObjectNode localDefinitions = filterByVhost(
+                    Json.parse(Json.toBytes(
+                            DefinitionsExport.exportAll(context.store().image(), context.version()))),
+                    vhost);
+            missing.properties().forEach(section -> {
+                Set<JsonNode> localObjects =
+                        new HashSet<>(localDefinitions.path(section.getKey()).values());
+                ((ArrayNode) section.getValue()).removeIf(localObjects::contains);
             });
-            List<String> faults = DefinitionsImport.plan(scope, DefinitionsFile.of(missing), null)
-                    .apply(Definitions.BY_ITSELF)
+            List<String> errors = DefinitionsImport.plan(context, DefinitionsFile.of(missing), null)
+                    .apply(Definitions.INTERNAL_AUTHOR)
                     .report()
                     .faults();
-            return faults.isEmpty() ? null : faults.get(0);
+            return errors.isEmpty() ? null : errors.get(0);
         } catch (MigrationException e) {
             return String.valueOf(e.getMessage());
         } catch (ControlApiException e) {
@@ -67,20 +70,33 @@ public final class DefinitionSync implements RemoteDefinitionsImporter {
     }
 
     /** The part of a definitions file that belongs to a vhost. */
-    private static ObjectNode of(JsonNode file, VhostName vhost) {
-        ObjectNode part = Json.MAPPER.createObjectNode();
-        keep(file, part, "vhosts", each -> each.path("name").asString("").equals(vhost.value()));
-        for (String kind : OF_VHOST) {
-            keep(file, part, kind, each -> each.path("vhost").asString("").equals(vhost.value()));
+    private static ObjectNode filterByVhost(JsonNode file, VhostName vhost) {
+        ObjectNode subset = Json.MAPPER.createObjectNode();
+        copyMatching(
+                file,
+                subset,
+                "vhosts",
+                element -> element.path("name").asString("").equals(vhost.value()));
+        for (String section : VHOST_SECTIONS) {
+            copyMatching(
+                    file,
+                    subset,
+                    section,
+                    element -> element.path("vhost").asString("").equals(vhost.value()));
         }
         Set<String> users = new HashSet<>();
-        part.path(PERMISSIONS).forEach(each -> users.add(each.path("user").asString("")));
-        keep(file, part, "users", each -> users.contains(each.path("name").asString("")));
-        return part;
+        subset.path(PERMISSIONS)
+                .forEach(element -> users.add(element.path("user").asString("")));
+        copyMatching(
+                file,
+                subset,
+                "users",
+                element -> users.contains(element.path("name").asString("")));
+        return subset;
     }
 
-    private static void keep(JsonNode file, ObjectNode part, String kind, Predicate<JsonNode> which) {
-        ArrayNode kept = part.putArray(kind);
-        file.path(kind).values().stream().filter(which).forEach(kept::add);
+    private static void copyMatching(JsonNode file, ObjectNode subset, String section, Predicate<JsonNode> filter) {
+        ArrayNode matching = subset.putArray(section);
+        file.path(section).values().stream().filter(filter).forEach(matching::add);
     }
 }

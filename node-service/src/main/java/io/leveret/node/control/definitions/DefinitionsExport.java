@@ -42,11 +42,11 @@ public final class DefinitionsExport {
     private DefinitionsExport() {}
 
     /** All definitions, as import_definitions reads them. */
-    public static byte[] file(DefinitionsImage image, String version) {
-        return Json.bytes(all(image, version));
+    public static byte[] toJson(DefinitionsImage image, String version) {
+        return Json.toBytes(exportAll(image, version));
     }
 
-    static DefinitionsView all(DefinitionsImage image, String version) {
+    static DefinitionsView exportAll(DefinitionsImage image, String version) {
         Collection<VhostName> vhosts = image.vhosts().keySet();
         return new DefinitionsView(
                 RabbitMq.VERSION,
@@ -57,11 +57,11 @@ public final class DefinitionsExport {
                         .map(user -> UserResource.view(user, image))
                         .toList(),
                 image.vhosts().values().stream()
-                        .map(vhost -> exported(
+                        .map(vhost -> toExportView(
                                 vhost, image.vhostSettings(vhost.name()).defaultQueueType()))
                         .toList(),
-                PermissionResource.all(image),
-                PermissionResource.allTopics(image),
+                PermissionResource.listAll(image),
+                PermissionResource.listAllTopics(image),
                 parameters(image, vhosts),
                 ParameterResource.globals(image),
                 policies(image, vhosts),
@@ -70,8 +70,8 @@ public final class DefinitionsExport {
                 bindings(image, vhosts, true));
     }
 
-    static DefinitionsView of(DefinitionsImage image, VhostName vhost) {
-        List<VhostName> one = List.of(vhost);
+    static DefinitionsView exportVhost(DefinitionsImage image, VhostName vhost) {
+        List<VhostName> vhosts = List.of(vhost);
         return new DefinitionsView(
                 RabbitMq.VERSION,
                 null,
@@ -81,18 +81,18 @@ public final class DefinitionsExport {
                 null,
                 null,
                 null,
-                parameters(image, one),
+                parameters(image, vhosts),
                 null,
-                policies(image, one),
-                queues(image, one, false),
-                exchanges(image, one, false),
-                bindings(image, one, false));
+                policies(image, vhosts),
+                queues(image, vhosts, false),
+                exchanges(image, vhosts, false),
+                bindings(image, vhosts, false));
     }
 
     private static List<ParameterView> parameters(DefinitionsImage image, Collection<VhostName> vhosts) {
         List<ParameterView> list = new ArrayList<>();
         for (VhostName vhost : vhosts) {
-            image.parameters(vhost).forEach(each -> list.add(exported(each)));
+            image.parameters(vhost).forEach(parameter -> list.add(toExportView(parameter)));
             image.operatorPolicies(vhost)
                     .values()
                     .forEach(policy -> list.add(new ParameterView(
@@ -109,7 +109,7 @@ public final class DefinitionsExport {
         return list;
     }
 
-    private static ExportedVhost exported(VhostDefinition vhost, @Nullable String queueType) {
+    private static ExportedVhost toExportView(VhostDefinition vhost, @Nullable String queueType) {
         return new ExportedVhost(
                 vhost.name().value(),
                 vhost.description(),
@@ -118,7 +118,7 @@ public final class DefinitionsExport {
                 new VhostView.Metadata(vhost.description(), vhost.tags(), queueType));
     }
 
-    private static ParameterView exported(ParameterDefinition parameter) {
+    private static ParameterView toExportView(ParameterDefinition parameter) {
         Creator author = parameter.creator();
         Creator.Grant grant = author == null ? null : author.grant();
         return new ParameterView(
@@ -140,17 +140,18 @@ public final class DefinitionsExport {
                 .toList();
     }
 
-    private static @Nullable String named(VhostName vhost, boolean isNamed) {
-        return isNamed ? vhost.value() : null;
+    private static @Nullable String vhostNameOrNull(VhostName vhost, boolean includeVhost) {
+        return includeVhost ? vhost.value() : null;
     }
 
-    private static List<ExportedQueue> queues(DefinitionsImage image, Collection<VhostName> vhosts, boolean isNamed) {
+    private static List<ExportedQueue> queues(
+            DefinitionsImage image, Collection<VhostName> vhosts, boolean includeVhost) {
         return vhosts.stream()
                 .flatMap(vhost -> image.queues(vhost).values().stream())
                 .filter(queue -> !queue.isExclusive())
                 .map(queue -> new ExportedQueue(
                         queue.name().value(),
-                        named(queue.name().vhost(), isNamed),
+                        vhostNameOrNull(queue.name().vhost(), includeVhost),
                         queue.isDurable(),
                         queue.isAutoDelete(),
                         arguments(image, queue)))
@@ -160,7 +161,7 @@ public final class DefinitionsExport {
     /** A queue that is older than the default type of its vhost names its own, or an import would give it that one. */
     private static Map<String, Object> arguments(DefinitionsImage image, QueueDefinition queue) {
         Map<String, Object> arguments = new LinkedHashMap<>(queue.arguments());
-        arguments.remove(DelayQueue.MARK); // release 0.3.0 accepted it from clients
+        arguments.remove(DelayQueue.MARKER_ARGUMENT); // release 0.3.0 accepted it from clients
         if (queue.isDurable()
                 && !queue.isAutoDelete()
                 && image.vhostSettings(queue.name().vhost()).defaultQueueType() != null) {
@@ -175,13 +176,13 @@ public final class DefinitionsExport {
     }
 
     private static List<ExportedExchange> exchanges(
-            DefinitionsImage image, Collection<VhostName> vhosts, boolean isNamed) {
+            DefinitionsImage image, Collection<VhostName> vhosts, boolean includeVhost) {
         return vhosts.stream()
                 .flatMap(vhost -> image.exchanges(vhost).values().stream())
                 .filter(DefinitionsExport::isExported)
                 .map(exchange -> new ExportedExchange(
                         exchange.name().value(),
-                        named(exchange.name().vhost(), isNamed),
+                        vhostNameOrNull(exchange.name().vhost(), includeVhost),
                         exchange.type(),
                         exchange.isDurable(),
                         exchange.isAutoDelete(),
@@ -191,14 +192,14 @@ public final class DefinitionsExport {
     }
 
     private static List<ExportedBinding> bindings(
-            DefinitionsImage image, Collection<VhostName> vhosts, boolean isNamed) {
+            DefinitionsImage image, Collection<VhostName> vhosts, boolean includeVhost) {
         return vhosts.stream()
                 .flatMap(vhost -> image.exchanges(vhost).values().stream())
                 .flatMap(exchange -> image.bindingsFrom(exchange.name()).stream())
-                .filter(binding -> !isToQueueLeftOut(image, binding))
+                .filter(binding -> !targetsOmittedQueue(image, binding))
                 .map(binding -> new ExportedBinding(
                         binding.source().value(),
-                        named(binding.vhost(), isNamed),
+                        vhostNameOrNull(binding.vhost(), includeVhost),
                         binding.destination().name(),
                         ExchangeResource.view(binding).destinationType(),
                         binding.bindingKey(),
@@ -206,7 +207,7 @@ public final class DefinitionsExport {
                 .toList();
     }
 
-    private static boolean isToQueueLeftOut(DefinitionsImage image, BindingDefinition binding) {
+    private static boolean targetsOmittedQueue(DefinitionsImage image, BindingDefinition binding) {
         if (binding.destination().kind() != BindingDefinition.Kind.QUEUE) {
             return false;
         }

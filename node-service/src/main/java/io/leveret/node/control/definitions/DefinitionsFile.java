@@ -16,22 +16,23 @@ import tools.jackson.databind.JsonNode;
 
 /** The objects of a definitions file, or of several files that count as one. It serves for one import. One thread. */
 public final class DefinitionsFile {
-    private static final List<String> OF_CLUSTER =
+    private static final List<String> CLUSTER_SECTIONS =
             List.of("users", "vhosts", "permissions", "topic_permissions", "global_parameters");
-    private static final List<String> OF_VHOST = List.of("parameters", "policies", "queues", "exchanges", "bindings");
+    private static final List<String> VHOST_SECTIONS =
+            List.of("parameters", "policies", "queues", "exchanges", "bindings");
 
     /** The versions up to 3.5 knew MD5 only, so their files name no algorithm. */
-    private static final Pattern BEFORE_SHA = Pattern.compile("([12]|3\\.[0-5])(\\..*)?");
+    private static final Pattern MD5_ONLY_VERSIONS = Pattern.compile("([12]|3\\.[0-5])(\\..*)?");
 
     private final Map<String, List<ImportEntry>> byKind = new LinkedHashMap<>();
     private final Set<ImportEntry> usersWithMd5 = new HashSet<>();
-    private final @Nullable VhostName only;
+    private final @Nullable VhostName targetVhost;
     private boolean hasPolicyList;
     private boolean isFromLeveret;
 
-    /** @param only the vhost of all objects; null when each object names its own */
-    DefinitionsFile(@Nullable VhostName only) {
-        this.only = only;
+    /** @param targetVhost the vhost of all objects; null when each object names its own */
+    DefinitionsFile(@Nullable VhostName targetVhost) {
+        this.targetVhost = targetVhost;
     }
 
     /** One file for the whole cluster. */
@@ -43,8 +44,8 @@ public final class DefinitionsFile {
     DefinitionsFile add(String prefix, JsonNode json) {
         hasPolicyList |= json.has("policies");
         isFromLeveret |= json.path("product_name").asString("").equals(OverviewResource.PRODUCT);
-        OF_CLUSTER.forEach(kind -> add(prefix, json, kind));
-        OF_VHOST.forEach(kind -> add(prefix, json, kind));
+        CLUSTER_SECTIONS.forEach(kind -> add(prefix, json, kind));
+        VHOST_SECTIONS.forEach(kind -> add(prefix, json, kind));
         return this;
     }
 
@@ -52,18 +53,20 @@ public final class DefinitionsFile {
         List<ImportEntry> entries = byKind.computeIfAbsent(kind, key -> new ArrayList<>());
         JsonNode list = json.path(kind);
         if (json.hasNonNull(kind) && !list.isArray() && !(list.isObject() && list.isEmpty())) {
-            ImportEntry whole = new ImportEntry(kind, prefix + kind, list, null);
-            whole.refuse("must be a JSON array");
-            entries.add(whole);
+            ImportEntry sectionEntry = new ImportEntry(kind, prefix + kind, list, null);
+            sectionEntry.refuse("must be a JSON array");
+            entries.add(sectionEntry);
             return;
         }
-        boolean isOfCluster = OF_CLUSTER.contains(kind);
+        boolean isClusterWide = CLUSTER_SECTIONS.contains(kind);
         boolean hasMd5 = kind.equals("users")
-                && BEFORE_SHA.matcher(json.path("rabbit_version").asString("")).matches();
+                && MD5_ONLY_VERSIONS
+                        .matcher(json.path("rabbit_version").asString(""))
+                        .matches();
         for (int i = 0; i < list.size(); i++) {
-            ImportEntry entry =
-                    new ImportEntry(kind, prefix + kind + "[" + i + "]", list.path(i), isOfCluster ? null : only);
-            if (isOfCluster && only != null) {
+            ImportEntry entry = new ImportEntry(
+                    kind, prefix + kind + "[" + i + "]", list.path(i), isClusterWide ? null : targetVhost);
+            if (isClusterWide && targetVhost != null) {
                 entry.skip("an import into one vhost ignores " + kind + ". Import the file without a vhost");
             }
             if (hasMd5) {
@@ -77,10 +80,10 @@ public final class DefinitionsFile {
      * Skips the queues that no client could declare. A restore and a migration keep them, because a server-named queue may
      * hold messages.
      */
-    DefinitionsFile withoutReservedQueues() {
+    DefinitionsFile skipReservedQueues() {
         entries("queues").stream()
-                .filter(each -> each.optional("name").startsWith("amq."))
-                .forEach(each -> each.skip("names with 'amq.' belong to the broker. Rename the queue"));
+                .filter(entry -> entry.optionalString("name").startsWith("amq."))
+                .forEach(entry -> entry.skip("names with 'amq.' belong to the broker. Rename the queue"));
         return this;
     }
 
@@ -105,7 +108,7 @@ public final class DefinitionsFile {
     /** The algorithm of a user's hash. */
     String hashingAlgorithm(ImportEntry user) {
         if (user.json().hasNonNull("hashing_algorithm")) {
-            return user.text("hashing_algorithm");
+            return user.requiredString("hashing_algorithm");
         }
         return usersWithMd5.contains(user) ? PasswordHash.MD5 : PasswordHash.SHA_256;
     }

@@ -32,22 +32,22 @@ import tools.jackson.databind.node.MissingNode;
 
 /**
  * One import of definitions: first it is planned, which changes nothing, and then it may be applied. It adds and replaces
- * objects, and deletes none. One thread, which it blocks. Bound: {@value #UNDER_WAY_MAX} proposals at a time.
+ * objects, and deletes none. One thread, which it blocks. Bound: {@value #MAX_IN_FLIGHT} proposals at a time.
  */
 public final class DefinitionsImport {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionsImport.class);
 
     /** Half of what a node may have under way, so that its other changes do not wait for room. */
-    private static final int UNDER_WAY_MAX = 512;
+    private static final int MAX_IN_FLIGHT = 512;
 
     /** A queue is much more work than any other object. */
-    private static final int QUEUES_UNDER_WAY_MAX = 128;
+    private static final int MAX_QUEUES_IN_FLIGHT = 128;
 
     /** A change may be proposed again without harm, so a long import outlasts an election. */
-    private static final int ATTEMPTS_MAX = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     /** Queues that are declared together are placed alike. So they are at most this part of those before them. */
-    private static final int PLACED_TOGETHER_DIVISOR = 8;
+    private static final int QUEUE_BATCH_DIVISOR = 8;
 
     private final Definitions store;
     private final DefinitionsFile file;
@@ -63,29 +63,29 @@ public final class DefinitionsImport {
     }
 
     /** @param importer gets all permissions in new vhosts; null for nobody */
-    public static DefinitionsImport plan(ControlContext scope, DefinitionsFile file, @Nullable UserName importer) {
-        ClusterImage cluster = Await.result(scope.store().clusterUpToDate());
+    public static DefinitionsImport plan(ControlContext context, DefinitionsFile file, @Nullable UserName importer) {
+        ClusterImage cluster = Await.result(context.store().clusterUpToDate());
         Set<String> nodes = Stream.concat(cluster.nodes().keySet().stream(), cluster.addresses().keySet().stream())
                 .map(NodeName::value)
                 .collect(Collectors.toSet());
         ImportPlan plan = new ImportPlan(cluster.definitions());
         SettingsImportPlanner settings =
                 new SettingsImportPlanner(file, plan, new ImportNotes(nodes), new FeatureFlags(cluster));
-        new AccessImportPlanner(file, plan, scope.newVhosts(), scope.randomness()).read(importer);
-        settings.readBeforeQueues();
-        new TopologyImportPlanner(plan).read(file);
-        settings.readAfterQueues();
-        ImportNotes.onMatches(file.entries("policies"), plan.image());
+        new AccessImportPlanner(file, plan, context.vhostInitializer(), context.randomness()).planAll(importer);
+        settings.planBeforeQueues();
+        new TopologyImportPlanner(plan).planAll(file);
+        settings.planAfterQueues();
+        ImportNotes.checkPolicyMatches(file.entries("policies"), plan.image());
         PolicyReview review = new PolicyReview(file, plan.image(), dataNodes(cluster));
-        review.notes(MissingNode.getInstance()).forEach(ImportEntry::note);
-        return new DefinitionsImport(scope.store(), file, plan, review);
+        review.notes(MissingNode.getInstance()).forEach(ImportEntry::addNote);
+        return new DefinitionsImport(context.store(), file, plan, review);
     }
 
     /** Also those that are down or still starting. */
     private static Set<NodeName> dataNodes(ClusterImage cluster) {
         Set<NodeName> nodes = new HashSet<>(cluster.nodes().keySet());
         nodes.addAll(cluster.addresses().keySet());
-        cluster.nodes().values().stream().filter(ClusterNode::isWitness).forEach(each -> nodes.remove(each.name()));
+        cluster.nodes().values().stream().filter(ClusterNode::isWitness).forEach(node -> nodes.remove(node.name()));
         return nodes;
     }
 
@@ -93,16 +93,16 @@ public final class DefinitionsImport {
      * How the policy or the mirrors of queues will differ from the source, and which policies cause it, by the identity of
      * their JSON.
      *
-     * @param observed the source's {@code /api/queues}; a missing node if it was not asked
+     * @param sourceQueues the source's {@code /api/queues}; a missing node if it was not asked
      */
-    public Map<JsonNode, String> policyDifferences(JsonNode observed) {
+    public Map<JsonNode, String> policyDifferences(JsonNode sourceQueues) {
         Map<JsonNode, String> differences = new IdentityHashMap<>();
-        review.notes(observed).forEach((entry, note) -> differences.put(entry.json(), note));
+        review.notes(sourceQueues).forEach((entry, note) -> differences.put(entry.json(), note));
         return differences;
     }
 
     /** Whether an object of the file is wrong. */
-    boolean isRefused() {
+    boolean hasRefusedEntries() {
         return file.entries().anyMatch(ImportEntry::isRefused);
     }
 
@@ -111,12 +111,12 @@ public final class DefinitionsImport {
     }
 
     /** Why objects are refused or skipped, by the identity of their JSON. */
-    public Map<JsonNode, String> leftOut() {
+    public Map<JsonNode, String> omissionReasons() {
         Map<JsonNode, String> reasons = new IdentityHashMap<>();
         file.entries()
-                .filter(ImportEntry::isLeftOut)
-                .forEach(each ->
-                        reasons.put(each.json(), String.join("; ", each.view().notes())));
+                .filter(ImportEntry::isOmitted)
+                .forEach(entry ->
+                        reasons.put(entry.json(), String.join("; ", entry.view().notes())));
         return reasons;
     }
 
@@ -129,59 +129,60 @@ public final class DefinitionsImport {
 
     /** Makes all objects that are neither refused nor skipped. @param author as events name it */
     public DefinitionsImport apply(String author) {
-        return apply(author, made -> {});
+        return apply(author, appliedCount -> {});
     }
 
     /** The number of changes that the file needs. */
-    int changes() {
+    int changeCount() {
         return plan.rounds().stream().mapToInt(List::size).sum();
     }
 
     /** @param progress hears how many changes are made so far */
     DefinitionsImport apply(String author, IntConsumer progress) {
-        int made = 0;
+        int appliedCount = 0;
         for (List<Step> round : plan.rounds()) {
-            int done = 0;
-            while (done < round.size()) {
-                boolean isQueue = round.get(done).change() instanceof DefinitionChange.DeclareQueue;
-                int size = isQueue ? Math.min(QUEUES_UNDER_WAY_MAX, 1 + done / PLACED_TOGETHER_DIVISOR) : UNDER_WAY_MAX;
-                List<Step> some = round.subList(done, Math.min(round.size(), done + size));
-                insist(some, author);
-                done += some.size();
-                made += some.size();
-                progress.accept(made);
+            int offset = 0;
+            while (offset < round.size()) {
+                boolean isQueue = round.get(offset).change() instanceof DefinitionChange.DeclareQueue;
+                int batchSize =
+                        isQueue ? Math.min(MAX_QUEUES_IN_FLIGHT, 1 + offset / QUEUE_BATCH_DIVISOR) : MAX_IN_FLIGHT;
+                List<Step> batch = round.subList(offset, Math.min(round.size(), offset + batchSize));
+                proposeWithRetry(batch, author);
+                offset += batch.size();
+                appliedCount += batch.size();
+                progress.accept(appliedCount);
             }
         }
         isApplied = true;
         return this;
     }
 
-    private void insist(List<Step> steps, String author) {
+    private void proposeWithRetry(List<Step> steps, String author) {
         Map<Step, String> refusals;
         for (int attempt = 1; ; attempt++) {
             try {
                 refusals = propose(steps, author);
                 break;
             } catch (ControlApiException e) {
-                if (attempt == ATTEMPTS_MAX) {
+                if (attempt == MAX_ATTEMPTS) {
                     throw ControlApiException.unknownOutcome(
-                            "the import stopped at " + steps.get(0).entry().place() + ": " + e.reason()
+                            "the import stopped at " + steps.get(0).entry().location() + ": " + e.reason()
                                     + ". Import the file again to add the rest");
                 }
             }
         }
-        refusals.forEach(this::refused);
+        refusals.forEach(this::onRefused);
     }
 
     /** A change that the definitions still allow was refused for a limit of the node, and so would the rest be. */
-    private void refused(Step step, String reason) {
-        if (PassiveGuard.refusal(step.change(), store.image()) != null) {
+    private void onRefused(Step step, String reason) {
+        if (PassiveGuard.refusalReason(step.change(), store.image()) != null) {
             step.entry().skip(reason);
             return;
         }
         if (!step.change().applyTo(store.image()).outcome().isRefused()) {
             throw ControlApiException.badRequest("the import stopped at "
-                    + step.entry().place() + ": " + reason + ". Then import the file again to add the rest");
+                    + step.entry().location() + ": " + reason + ". Then import the file again to add the rest");
         }
         step.entry().skip("the cluster has changed during the import: " + reason);
     }
@@ -190,7 +191,7 @@ public final class DefinitionsImport {
     private Map<Step, String> propose(List<Step> steps, String author) {
         Map<Step, String> refusals = new LinkedHashMap<>();
         List<CompletionStage<Outcome>> outcomes =
-                steps.stream().map(each -> store.submit(each.change(), author)).toList();
+                steps.stream().map(step -> store.submit(step.change(), author)).toList();
         for (int i = 0; i < steps.size(); i++) {
             Outcome.Refusal refusal = Await.result(outcomes.get(i)).refusal();
             if (refusal != null) {

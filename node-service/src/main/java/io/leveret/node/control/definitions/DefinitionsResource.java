@@ -22,7 +22,7 @@ public final class DefinitionsResource {
     private final ResourceContext resources;
 
     /** The imports of this node. Bound: one for each thread of the HTTP server. */
-    private final Map<ControlRequest, ImportProgress> underWay = new ConcurrentHashMap<>();
+    private final Map<ControlRequest, ImportProgress> activeImports = new ConcurrentHashMap<>();
 
     public DefinitionsResource(ResourceContext resources) {
         this.resources = resources;
@@ -32,18 +32,18 @@ public final class DefinitionsResource {
         routes.add(
                         "GET",
                         "definitions",
-                        request -> HandlerResponse.of(DefinitionsExport.all(
+                        request -> HandlerResponse.ok(DefinitionsExport.exportAll(
                                 resources.cluster().image().definitions(),
-                                resources.scope().version())))
+                                resources.context().version())))
                 .add("GET", "definitions/{vhost}", this::exportVhost)
                 .add("POST", "definitions", request -> importAll(request, null))
                 .add("POST", "definitions/{vhost}", this::importVhost)
-                .add("GET", "imports", request -> HandlerResponse.of(importsOfAllNodes()))
-                .add("GET", "node/imports", request -> HandlerResponse.of(List.copyOf(underWay.values())));
+                .add("GET", "imports", request -> HandlerResponse.ok(importsOfAllNodes()))
+                .add("GET", "node/imports", request -> HandlerResponse.ok(List.copyOf(activeImports.values())));
     }
 
     private List<ImportProgress> importsOfAllNodes() {
-        return resources.cluster().ofAllNodes(underWay.values(), "/node/imports", ImportProgress.class);
+        return resources.cluster().collectFromAllNodes(activeImports.values(), "/node/imports", ImportProgress.class);
     }
 
     private HandlerResponse exportVhost(ControlRequest request) {
@@ -51,57 +51,58 @@ public final class DefinitionsResource {
         if (image.vhost(request.vhost()) == null) {
             throw ControlApiException.badRequest("vhost_not_found");
         }
-        return HandlerResponse.of(DefinitionsExport.of(image, request.vhost()));
+        return HandlerResponse.ok(DefinitionsExport.exportVhost(image, request.vhost()));
     }
 
     private HandlerResponse importVhost(ControlRequest request) {
         if (resources.cluster().image().definitions().vhost(request.vhost()) == null) {
-            throw ControlApiException.noVhost();
+            throw ControlApiException.vhostNotFound();
         }
         return importAll(request, request.vhost());
     }
 
-    /** @param only the vhost of all objects in the file; null when each object names its own */
-    private HandlerResponse importAll(ControlRequest request, @Nullable VhostName only) {
-        String node = resources.scope().store().localNode().value();
+    /** @param targetVhost the vhost of all objects in the file; null when each object names its own */
+    private HandlerResponse importAll(ControlRequest request, @Nullable VhostName targetVhost) {
+        String node = resources.context().store().localNode().value();
         BiConsumer<Integer, Integer> progress =
-                (done, total) -> underWay.put(request, new ImportProgress(node, request.author(), done, total));
+                (done, total) -> activeImports.put(request, new ImportProgress(node, request.author(), done, total));
         try {
             progress.accept(0, 0);
-            return importAll(request, only, progress);
+            return importAll(request, targetVhost, progress);
         } finally {
-            underWay.remove(request);
+            activeImports.remove(request);
         }
     }
 
     private HandlerResponse importAll(
-            ControlRequest request, @Nullable VhostName only, BiConsumer<Integer, Integer> progress) {
+            ControlRequest request, @Nullable VhostName targetVhost, BiConsumer<Integer, Integer> progress) {
         JsonNode file = Json.parse(request.body());
         if (!file.isObject()) {
             throw ControlApiException.badRequest("failed_to_parse_json");
         }
-        DefinitionsFile objects = new DefinitionsFile(only).add("", file);
-        DefinitionsImport planned = DefinitionsImport.plan(
-                resources.writable(),
-                request.flag("restore") ? objects : objects.withoutReservedQueues(),
+        DefinitionsFile definitions = new DefinitionsFile(targetVhost).add("", file);
+        DefinitionsImport plannedImport = DefinitionsImport.plan(
+                resources.requireWritable(),
+                request.flag("restore") ? definitions : definitions.skipReservedQueues(),
                 request.permissionHolder());
         boolean isDryRun = request.flag("dry-run");
-        boolean isReported = isDryRun || request.flag("report");
-        if (planned.isRefused()) {
-            ImportReport report = planned.report();
+        boolean includeReport = isDryRun || request.flag("report");
+        if (plannedImport.hasRefusedEntries()) {
+            ImportReport report = plannedImport.report();
             ControlApiException refusal = ControlApiException.badRequest(String.join("\n", report.faults()));
             Map<String, Object> body = refusal.body();
-            if (isReported) {
+            if (includeReport) {
                 body.put("report", report);
             }
             return new HandlerResponse(refusal.status(), body, Map.of());
         }
         if (!isDryRun) {
-            planned.apply(request.author(), done -> progress.accept(done, planned.changes()))
+            plannedImport
+                    .apply(request.author(), done -> progress.accept(done, plannedImport.changeCount()))
                     .log("user '" + request.author() + "'");
             // Objects that already existed were not submitted, and an earlier import of them may still be under way.
-            Await.result(resources.writable().store().whenPropagated());
+            Await.result(resources.requireWritable().store().whenPropagated());
         }
-        return isReported ? HandlerResponse.of(planned.report()) : HandlerResponse.done();
+        return includeReport ? HandlerResponse.ok(plannedImport.report()) : HandlerResponse.noContent();
     }
 }

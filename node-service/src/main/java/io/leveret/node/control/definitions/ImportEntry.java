@@ -14,45 +14,45 @@ import tools.jackson.databind.JsonNode;
 final class ImportEntry {
     private final String kind;
     private final JsonNode json;
-    private final @Nullable VhostName only;
+    private final @Nullable VhostName targetVhost;
     private final List<String> notes = new ArrayList<>();
-    private String place;
+    private String location;
     private Result result = Result.UNCHANGED;
 
     /**
      * @param kind the list of the object in the file, such as {@code queues}
-     * @param only the vhost of all objects in the file; null when each object names its own
+     * @param targetVhost the vhost of all objects in the file; null when each object names its own
      */
-    ImportEntry(String kind, String place, JsonNode json, @Nullable VhostName only) {
+    ImportEntry(String kind, String location, JsonNode json, @Nullable VhostName targetVhost) {
         this.kind = kind;
-        this.place = place;
+        this.location = location;
         this.json = json;
-        this.only = only;
+        this.targetVhost = targetVhost;
     }
 
     JsonNode json() {
         return json;
     }
 
-    String place() {
-        return place;
+    String location() {
+        return location;
     }
 
     /** A text that the object must have. The exception does not show the object, which may have a password. */
-    String text(String member) {
-        JsonNode value = json.path(member);
+    String requiredString(String field) {
+        JsonNode value = json.path(field);
         if (!value.isString()) {
             // Scripts look for the word that RabbitMQ has for this.
-            String missing = "no " + member + " (the field is undefined)";
+            String missingMessage = "no " + field + " (the field is undefined)";
             throw new IllegalArgumentException(
-                    json.hasNonNull(member) ? "the " + member + " must be a string" : missing);
+                    json.hasNonNull(field) ? "the " + field + " must be a string" : missingMessage);
         }
         return value.stringValue();
     }
 
     /** The name of an object that only a URL can address later. */
     String addressableName() {
-        String name = text("name");
+        String name = requiredString("name");
         if (name.indexOf('\0') >= 0) {
             throw new IllegalArgumentException("the name has a NUL character, with which it could not be deleted");
         }
@@ -60,8 +60,8 @@ final class ImportEntry {
     }
 
     /** A text of the object; empty when it has none. */
-    String optional(String member) {
-        return json.path(member).asString("");
+    String optionalString(String field) {
+        return json.path(field).asString("");
     }
 
     /** The arguments. Erlang writes an empty object as an empty list. */
@@ -70,62 +70,66 @@ final class ImportEntry {
         if (json.hasNonNull("arguments") && !value.isObject() && !(value.isArray() && value.isEmpty())) {
             throw new IllegalArgumentException("the arguments must be a JSON object");
         }
-        return Json.object(value);
+        return Json.toMap(value);
     }
 
     VhostName vhost() {
-        return only != null ? only : new VhostName(text("vhost"));
+        return targetVhost != null ? targetVhost : new VhostName(requiredString("vhost"));
     }
 
     /** Unlike {@link #vhost}, this does not refuse a missing or invalid name. */
-    String vhostAsWritten() {
-        return only != null ? only.value() : optional("vhost");
+    String rawVhostName() {
+        return targetVhost != null ? targetVhost.value() : optionalString("vhost");
     }
 
     /** Tells the object from others of its kind, unless it is a binding. */
     List<String> identity() {
-        return List.of(only == null ? optional("vhost") : "", optional("component"), name(), optional("exchange"));
+        return List.of(
+                targetVhost == null ? optionalString("vhost") : "",
+                optionalString("component"),
+                name(),
+                optionalString("exchange"));
     }
 
     private String name() {
         return switch (kind) {
-            case "bindings" -> optional("source") + " -> " + optional("destination");
-            case "permissions", "topic_permissions" -> optional("user");
-            default -> optional("name");
+            case "bindings" -> optionalString("source") + " -> " + optionalString("destination");
+            case "permissions", "topic_permissions" -> optionalString("user");
+            default -> optionalString("name");
         };
     }
 
     /** Of several results the most remarkable one counts. */
-    void mark(Result next) {
-        if (next.compareTo(result) > 0) {
-            result = next;
+    void recordResult(Result newResult) {
+        if (newResult.compareTo(result) > 0) {
+            result = newResult;
         }
     }
 
-    void note(String note) {
+    void addNote(String note) {
         notes.add(note);
     }
 
     /** The object is not as written. That is no news when it was there before. */
-    void differs(String how) {
-        if (result != Result.UNCHANGED && !isLeftOut()) {
-            mark(Result.CHANGED);
-            note(how);
+    void markChanged(String description) {
+        if (result != Result.UNCHANGED && !isOmitted()) {
+            recordResult(Result.CHANGED);
+            addNote(description);
         }
     }
 
     void skip(String reason) {
-        mark(Result.SKIPPED);
-        note(reason);
+        recordResult(Result.SKIPPED);
+        addNote(reason);
     }
 
     void refuse(String reason) {
-        mark(Result.REFUSED);
-        note(reason.replace("Validation failed", "").strip().replaceAll("\\s*\n\\s*", " "));
+        recordResult(Result.REFUSED);
+        addNote(reason.replace("Validation failed", "").strip().replaceAll("\\s*\n\\s*", " "));
     }
 
-    void refuseMember(String member, String reason) {
-        place += "." + member;
+    void refuseField(String field, String reason) {
+        location += "." + field;
         refuse(reason);
     }
 
@@ -133,13 +137,13 @@ final class ImportEntry {
         return result == Result.REFUSED;
     }
 
-    boolean isLeftOut() {
+    boolean isOmitted() {
         return result == Result.SKIPPED || isRefused();
     }
 
     ImportedObject view() {
-        String vhost = vhostAsWritten();
+        String vhost = rawVhostName();
         return new ImportedObject(
-                place, vhost.isEmpty() || kind.equals("vhosts") ? null : vhost, name(), result, List.copyOf(notes));
+                location, vhost.isEmpty() || kind.equals("vhosts") ? null : vhost, name(), result, List.copyOf(notes));
     }
 }

@@ -20,23 +20,23 @@ import tools.jackson.databind.JsonNode;
 /** Notes on objects that are valid, but will not do what their author may expect. Pure. */
 final class ImportNotes {
     private static final String NO_STREAMS = "Leveret does not support streams";
-    private static final String BY_POLICY = "only policies mirror a queue";
-    private static final String BY_NODE = "the node decides which messages stay in memory";
+    private static final String MIRRORING_NEEDS_POLICY = "only policies mirror a queue";
+    private static final String MEMORY_MANAGED_BY_NODE = "the node decides which messages stay in memory";
 
     /** The reasons why keys of policies have no effect. Arguments have the same names after "x-". */
-    private static final Map<String, String> WITHOUT_EFFECT = Map.ofEntries(
-            Map.entry("ha-policy", BY_POLICY),
-            Map.entry("ha-policy-params", BY_POLICY),
+    private static final Map<String, String> INEFFECTIVE_KEYS = Map.ofEntries(
+            Map.entry("ha-policy", MIRRORING_NEEDS_POLICY),
+            Map.entry("ha-policy-params", MIRRORING_NEEDS_POLICY),
             Map.entry(PolicyKeys.QUEUE_VERSION, "Leveret has one storage format"),
-            Map.entry(PolicyKeys.MAX_IN_MEMORY_LENGTH, BY_NODE),
-            Map.entry(PolicyKeys.MAX_IN_MEMORY_BYTES, BY_NODE),
+            Map.entry(PolicyKeys.MAX_IN_MEMORY_LENGTH, MEMORY_MANAGED_BY_NODE),
+            Map.entry(PolicyKeys.MAX_IN_MEMORY_BYTES, MEMORY_MANAGED_BY_NODE),
             Map.entry(PolicyKeys.TARGET_GROUP_SIZE, "x-quorum-initial-group-size sets the number of copies"),
             Map.entry(PolicyKeys.MAX_AGE, NO_STREAMS),
             Map.entry(PolicyKeys.INITIAL_CLUSTER_SIZE, NO_STREAMS),
             Map.entry(PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES, NO_STREAMS),
             Map.entry(PolicyKeys.STREAM_FILTER_SIZE_BYTES, NO_STREAMS));
 
-    private static final Set<String> FOR_QUORUM_QUEUES = Set.of("x-delivery-limit", "x-quorum-initial-group-size");
+    private static final Set<String> QUORUM_ONLY_ARGUMENTS = Set.of("x-delivery-limit", "x-quorum-initial-group-size");
 
     private final Set<String> nodes;
 
@@ -45,77 +45,78 @@ final class ImportNotes {
         this.nodes = nodes;
     }
 
-    static void onArguments(ImportEntry entry, QueueDefinition queue) {
+    static void checkQueueArguments(ImportEntry entry, QueueDefinition queue) {
         for (String name : queue.arguments().keySet()) {
-            if (FOR_QUORUM_QUEUES.contains(name) && !queue.isQuorum()) {
-                withoutEffect(entry, name, "this is not a quorum queue");
+            if (QUORUM_ONLY_ARGUMENTS.contains(name) && !queue.isQuorum()) {
+                addNoEffectNote(entry, name, "this is not a quorum queue");
             } else if (name.startsWith("x-")) {
-                withoutEffect(entry, name, WITHOUT_EFFECT.get(name.substring(2)));
+                addNoEffectNote(entry, name, INEFFECTIVE_KEYS.get(name.substring(2)));
             }
         }
     }
 
-    void onKeys(ImportEntry entry, PolicyDefinition policy) {
+    void checkPolicyKeys(ImportEntry entry, PolicyDefinition policy) {
         if (policy.applyTo() == ApplyTo.STREAMS) {
-            withoutEffect(entry, "it", NO_STREAMS);
+            addNoEffectNote(entry, "it", NO_STREAMS);
             return;
         }
-        policy.definition().keySet().forEach(key -> withoutEffect(entry, key, WITHOUT_EFFECT.get(key)));
-        if (policy.definition().get(PolicyKeys.HA_PARAMS) instanceof List<?> named) {
-            List<String> unknown = named.stream()
+        policy.definition().keySet().forEach(key -> addNoEffectNote(entry, key, INEFFECTIVE_KEYS.get(key)));
+        if (policy.definition().get(PolicyKeys.HA_PARAMS) instanceof List<?> namedNodes) {
+            List<String> unknownNodes = namedNodes.stream()
                     .map(String::valueOf)
                     .filter(each -> !nodes.contains(each))
                     .toList();
-            if (!unknown.isEmpty()) {
-                entry.note("ha-params names nodes that this cluster does not have: " + String.join(", ", unknown));
+            if (!unknownNodes.isEmpty()) {
+                entry.addNote(
+                        "ha-params names nodes that this cluster does not have: " + String.join(", ", unknownNodes));
             }
         }
     }
 
-    private static void withoutEffect(ImportEntry entry, String what, @Nullable String reason) {
+    private static void addNoEffectNote(ImportEntry entry, String subject, @Nullable String reason) {
         if (reason != null) {
-            entry.note(what + " has no effect, because " + reason);
+            entry.addNote(subject + " has no effect, because " + reason);
         }
     }
 
     /** Notes policies that match no queue, or lose queues to another one only by their name. */
-    static void onMatches(List<ImportEntry> policies, DefinitionsImage image) {
+    static void checkPolicyMatches(List<ImportEntry> policies, DefinitionsImage image) {
         policies.stream()
-                .filter(each -> !each.isLeftOut())
+                .filter(entry -> !entry.isOmitted())
                 .collect(Collectors.groupingBy(ImportEntry::vhost))
-                .forEach((vhost, entries) -> onMatches(entries, image, vhost));
+                .forEach((vhost, entries) -> checkPolicyMatches(entries, image, vhost));
     }
 
-    private static void onMatches(List<ImportEntry> entries, DefinitionsImage image, VhostName vhost) {
+    private static void checkPolicyMatches(List<ImportEntry> entries, DefinitionsImage image, VhostName vhost) {
         PolicyMatcher matcher = new PolicyMatcher(
                 image.policies(vhost).values(), image.operatorPolicies(vhost).values());
-        Set<String> matched = new HashSet<>();
+        Set<String> matchedPolicies = new HashSet<>();
         Map<String, String> ties = new HashMap<>();
         for (QueueDefinition queue : image.allQueues(vhost).values()) {
-            List<PolicyDefinition> matching = matcher.matchingQueue(queue);
-            for (PolicyDefinition each : matching) {
-                matched.add(each.name());
+            List<PolicyDefinition> matching = matcher.matchingPolicies(queue);
+            for (PolicyDefinition policy : matching) {
+                matchedPolicies.add(policy.name());
                 PolicyDefinition winner = matching.get(0);
-                if (!each.equals(winner) && each.priority() == winner.priority()) {
-                    ties.computeIfAbsent(each.name(), name -> tie(winner, each, queue, matcher));
-                    ties.computeIfAbsent(winner.name(), name -> tie(winner, each, queue, matcher));
+                if (!policy.equals(winner) && policy.priority() == winner.priority()) {
+                    ties.computeIfAbsent(policy.name(), name -> describeTie(winner, policy, queue, matcher));
+                    ties.computeIfAbsent(winner.name(), name -> describeTie(winner, policy, queue, matcher));
                 }
             }
         }
         for (ImportEntry entry : entries) {
-            String name = entry.text("name");
+            String name = entry.requiredString("name");
             String tie = ties.get(name);
             if (tie != null) {
-                entry.note(tie);
-            } else if (!matched.contains(name)
-                    && entry.optional("apply-to").endsWith("queues")
+                entry.addNote(tie);
+            } else if (!matchedPolicies.contains(name)
+                    && entry.optionalString("apply-to").endsWith("queues")
                     && !image.queues(vhost).isEmpty()) {
-                entry.note("it matches no queue now");
+                entry.addNote("it matches no queue now");
             }
         }
     }
 
-    private static String tie(
+    private static String describeTie(
             PolicyDefinition winner, PolicyDefinition loser, QueueDefinition queue, PolicyMatcher matcher) {
         boolean isMirrorLost = loser.definition().containsKey(PolicyKeys.HA_MODE)
                 && matcher.forQueue(queue).mirroring() == null;
@@ -125,16 +126,17 @@ final class ImportNotes {
     }
 
     /** An address without a vhost means "/", and not the vhost of the shovel. */
-    static void onShovel(ImportEntry entry, DefinitionsImage image) {
+    static void checkShovel(ImportEntry entry, DefinitionsImage image) {
         JsonNode shovel = entry.json().path("value");
-        for (String end : List.of("src", "dest")) {
-            String queue = shovel.path(end + "-queue").asString("");
-            boolean isElsewhere = image.queues(entry.vhost()).containsKey(queue)
+        for (String endpoint : List.of("src", "dest")) {
+            String queue = shovel.path(endpoint + "-queue").asString("");
+            boolean isOnlyInShovelVhost = image.queues(entry.vhost()).containsKey(queue)
                     && !image.queues(new VhostName("/")).containsKey(queue);
-            if (isElsewhere && shovel.path(end + "-uri").asString("").equals("amqp://")) {
-                entry.note(
+            if (isOnlyInShovelVhost
+                    && shovel.path(endpoint + "-uri").asString("").equals("amqp://")) {
+                entry.addNote(
                         "%s-uri amqp:// means the vhost '/', which has no queue '%s'. Write %s for the one in this vhost"
-                                .formatted(end, queue, BrokerAddress.local(entry.vhost())));
+                                .formatted(endpoint, queue, BrokerAddress.local(entry.vhost())));
             }
         }
     }

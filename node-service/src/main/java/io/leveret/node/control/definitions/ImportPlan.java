@@ -41,34 +41,34 @@ final class ImportPlan {
     }
 
     /** Plans objects that do not need each other. The reader refuses an object by throwing. */
-    void read(List<ImportEntry> entries, Consumer<ImportEntry> reader) {
-        int first = rounds.size();
-        for (ImportEntry each : entries) {
-            round = first;
+    void planEach(List<ImportEntry> entries, Consumer<ImportEntry> reader) {
+        int firstRound = rounds.size();
+        for (ImportEntry entry : entries) {
+            round = firstRound;
             try {
-                if (!each.isLeftOut()) {
-                    reader.accept(each);
+                if (!entry.isOmitted()) {
+                    reader.accept(entry);
                 }
             } catch (IllegalArgumentException | ControlApiException e) {
-                each.refuse(String.valueOf(e.getMessage()));
+                entry.refuse(String.valueOf(e.getMessage()));
             }
         }
     }
 
-    /** As {@link #read}, for objects that replace others of their name: the last one counts. */
-    void readLast(List<ImportEntry> entries, Consumer<ImportEntry> reader) {
-        Map<List<String>, ImportEntry> last = new HashMap<>();
-        for (ImportEntry each : entries) {
-            ImportEntry earlier = last.put(each.identity(), each);
+    /** As {@link #planEach}, for objects that replace others of their name: the last one counts. */
+    void planLastWins(List<ImportEntry> entries, Consumer<ImportEntry> reader) {
+        Map<List<String>, ImportEntry> lastByIdentity = new HashMap<>();
+        for (ImportEntry entry : entries) {
+            ImportEntry earlier = lastByIdentity.put(entry.identity(), entry);
             if (earlier != null) {
-                earlier.skip(each.place() + " replaces it");
+                earlier.skip(entry.location() + " replaces it");
             }
         }
-        read(entries, reader);
+        planEach(entries, reader);
     }
 
     /** The vhost of an object, which must exist by now. */
-    VhostName vhost(ImportEntry entry) {
+    VhostName requireVhost(ImportEntry entry) {
         VhostName vhost = entry.vhost();
         if (image.vhost(vhost) == null) {
             throw new IllegalArgumentException(
@@ -82,19 +82,19 @@ final class ImportPlan {
         add(entry, change, Result.CREATED, entry::refuse);
     }
 
-    /** Adds the change that makes an object. @param otherwise hears why it is not possible */
-    void add(ImportEntry entry, DefinitionChange change, Consumer<String> otherwise) {
-        add(entry, change, Result.CREATED, otherwise);
+    /** Adds the change that makes an object. @param onRefused hears why it is not possible */
+    void add(ImportEntry entry, DefinitionChange change, Consumer<String> onRefused) {
+        add(entry, change, Result.CREATED, onRefused);
     }
 
-    private void add(ImportEntry entry, DefinitionChange change, Result ifNew, Consumer<String> otherwise) {
+    private void add(ImportEntry entry, DefinitionChange change, Result resultIfCreated, Consumer<String> onRefused) {
         DefinitionChange.AppliedChange applied = change.applyTo(image);
         Outcome outcome = applied.outcome();
         if (outcome.isRefused()) {
-            otherwise.accept(outcome.requireRefusal().reason());
+            onRefused.accept(outcome.requireRefusal().reason());
         } else if (outcome.kind() != Outcome.Kind.UNCHANGED) {
             image = applied.image();
-            entry.mark(outcome.kind() == Outcome.Kind.CREATED ? ifNew : Result.UPDATED);
+            entry.recordResult(outcome.kind() == Outcome.Kind.CREATED ? resultIfCreated : Result.UPDATED);
             if (round == rounds.size()) {
                 rounds.add(new ArrayList<>());
             }
@@ -103,7 +103,7 @@ final class ImportPlan {
     }
 
     /** Adds a change for a part of an object, such as a limit of a user. */
-    void addPart(ImportEntry entry, DefinitionChange change) {
+    void addUpdate(ImportEntry entry, DefinitionChange change) {
         add(entry, change, Result.UPDATED, entry::refuse);
     }
 }

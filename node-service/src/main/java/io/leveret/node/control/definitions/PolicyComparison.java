@@ -32,7 +32,8 @@ final class PolicyComparison {
      *
      * @param field where {@code /api/queues} names the one that applies
      */
-    private record PolicyGroup(String word, String field, SourcePolicies there, Map<String, PolicyDefinition> here) {}
+    private record PolicyGroup(
+            String label, String field, SourcePolicies source, Map<String, PolicyDefinition> local) {}
 
     /** @param image the definitions after the import */
     PolicyComparison(
@@ -44,51 +45,53 @@ final class PolicyComparison {
         this.policies = new PolicyGroup("policy", "policy", policies, image.policies(vhost));
         this.operatorPolicies =
                 new PolicyGroup("operator policy", "operator_policy", operatorPolicies, image.operatorPolicies(vhost));
-        this.matcher = new PolicyMatcher(this.policies.here.values(), this.operatorPolicies.here.values());
+        this.matcher = new PolicyMatcher(this.policies.local.values(), this.operatorPolicies.local.values());
         this.dataNodes = dataNodes;
     }
 
-    EffectivePolicy here(QueueDefinition queue) {
+    EffectivePolicy localPolicy(QueueDefinition queue) {
         return matcher.forQueue(queue);
     }
 
     /**
      * What differs, why, and how to prevent it; null if nothing does.
      *
-     * @param observed the queue in the source's {@code /api/queues}; a missing node if only a file is known
+     * @param sourceQueue the queue in the source's {@code /api/queues}; a missing node if only a file is known
      */
     @Nullable
-    String difference(QueueDefinition queue, JsonNode observed) {
-        EffectivePolicy here = here(queue);
-        List<PolicyDefinition> plain = candidates(policies, queue, observed);
-        List<PolicyDefinition> operator = candidates(operatorPolicies, queue, observed);
+    String describeDifference(QueueDefinition queue, JsonNode sourceQueue) {
+        EffectivePolicy localPolicy = localPolicy(queue);
+        List<PolicyDefinition> regularCandidates = candidates(policies, queue, sourceQueue);
+        List<PolicyDefinition> operatorCandidates = candidates(operatorPolicies, queue, sourceQueue);
         List<String> causes = new ArrayList<>();
-        addChoice(causes, policies, plain, here.policy(), queue);
-        addChoice(causes, operatorPolicies, operator, here.operatorPolicy(), queue);
-        EffectivePolicy there = EffectivePolicy.merge(worst(plain), worst(operator));
-        boolean isCertain = plain.size() < 2 && operator.size() < 2;
+        addSelectionMismatch(causes, policies, regularCandidates, localPolicy.policy(), queue);
+        addSelectionMismatch(causes, operatorPolicies, operatorCandidates, localPolicy.operatorPolicy(), queue);
+        EffectivePolicy sourcePolicy =
+                EffectivePolicy.merge(mostSignificant(regularCandidates), mostSignificant(operatorCandidates));
+        boolean isCertain = regularCandidates.size() < 2 && operatorCandidates.size() < 2;
 
         List<String> sentences = new ArrayList<>();
-        if (!queue.isQuorum() && isMirrored(there.mirroring()) && !isMirrored(here.mirroring())) {
+        if (!queue.isQuorum() && isMirrored(sourcePolicy.mirroring()) && !isMirrored(localPolicy.mirroring())) {
             sentences.add(isCertain ? "it loses its mirrors" : "it may lose its mirrors");
         } else {
-            addMissingReplicas(sentences, here.mirroring(), observed);
+            addMissingReplicas(sentences, localPolicy.mirroring(), sourceQueue);
         }
         sentences.addAll(causes);
         if (!causes.isEmpty() && isCertain) {
-            sentences.add(keys(there.definition(), here.definition(), queue.isQuorum()));
+            sentences.add(
+                    describeKeyDifferences(sourcePolicy.definition(), localPolicy.definition(), queue.isQuorum()));
         }
-        return sentences.isEmpty() ? null : joined(sentences);
+        return sentences.isEmpty() ? null : joinSentences(sentences);
     }
 
-    private static List<PolicyDefinition> candidates(PolicyGroup kind, QueueDefinition queue, JsonNode observed) {
-        return kind.there.candidates(queue, observed.path(kind.field).asString(""));
+    private static List<PolicyDefinition> candidates(PolicyGroup group, QueueDefinition queue, JsonNode sourceQueue) {
+        return group.source.candidates(queue, sourceQueue.path(group.field).asString(""));
     }
 
     /** Of a tie, the policy whose loss would cost most. */
-    private static @Nullable PolicyDefinition worst(List<PolicyDefinition> candidates) {
+    private static @Nullable PolicyDefinition mostSignificant(List<PolicyDefinition> candidates) {
         return candidates.stream()
-                .filter(each -> each.definition().containsKey(PolicyKeys.HA_MODE))
+                .filter(policy -> policy.definition().containsKey(PolicyKeys.HA_MODE))
                 .findFirst()
                 .orElse(candidates.isEmpty() ? null : candidates.get(0));
     }
@@ -97,43 +100,53 @@ final class PolicyComparison {
         return mirroring != null && mirroring.asksForMirrors();
     }
 
-    private static void addChoice(
+    private static void addSelectionMismatch(
             List<String> causes,
-            PolicyGroup kind,
-            List<PolicyDefinition> there,
-            @Nullable String here,
+            PolicyGroup group,
+            List<PolicyDefinition> sourceCandidates,
+            @Nullable String localName,
             QueueDefinition queue) {
-        List<String> names = there.stream().map(PolicyDefinition::name).toList();
-        if (names.equals(here == null ? List.of() : List.of(here))) {
+        List<String> names =
+                sourceCandidates.stream().map(PolicyDefinition::name).toList();
+        if (names.equals(localName == null ? List.of() : List.of(localName))) {
             return;
         }
-        String applies = (here == null ? "no " + kind.word : kind.word + " '" + here + "'") + " applies here";
-        String all = names.stream().map(name -> "'" + name + "'").collect(Collectors.joining(" or "));
-        if (here != null && names.contains(here)) {
-            causes.add(applies + ", but RabbitMQ may have chosen " + all + ", which have the same priority."
+        String localClause =
+                (localName == null ? "no " + group.label : group.label + " '" + localName + "'") + " applies here";
+        String quotedNames = names.stream().map(name -> "'" + name + "'").collect(Collectors.joining(" or "));
+        if (localName != null && names.contains(localName)) {
+            causes.add(localClause + ", but RabbitMQ may have chosen " + quotedNames + ", which have the same priority."
                     + " Give them different priorities");
         } else {
-            causes.add(applies + (names.isEmpty() ? ", and none at the source" : " instead of " + all) + ", because "
-                    + cause(kind, there, here == null ? null : kind.here.get(here), queue.isQuorum()));
+            causes.add(localClause + (names.isEmpty() ? ", and none at the source" : " instead of " + quotedNames)
+                    + ", because "
+                    + describeCause(
+                            group,
+                            sourceCandidates,
+                            localName == null ? null : group.local.get(localName),
+                            queue.isQuorum()));
         }
     }
 
-    private static String cause(
-            PolicyGroup kind, List<PolicyDefinition> there, @Nullable PolicyDefinition here, boolean isQuorum) {
-        for (PolicyDefinition lost : there) {
-            if (!lost.equals(kind.here.get(lost.name()))) {
-                return "'" + lost.name() + "' cannot be imported. Correct it first";
+    private static String describeCause(
+            PolicyGroup group,
+            List<PolicyDefinition> sourceCandidates,
+            @Nullable PolicyDefinition localPolicy,
+            boolean isQuorum) {
+        for (PolicyDefinition candidate : sourceCandidates) {
+            if (!candidate.equals(group.local.get(candidate.name()))) {
+                return "'" + candidate.name() + "' cannot be imported. Correct it first";
             }
-            for (String key : lost.definition().keySet()) {
+            for (String key : candidate.definition().keySet()) {
                 if (!isQuorum && PolicyKeys.NOT_FOR_CLASSIC_QUEUES.contains(key)) {
                     return "Leveret skips a policy with " + key + " for classic queues. Remove that key";
                 }
             }
         }
-        if (here == null || !here.equals(kind.there.named(here.name()))) {
+        if (localPolicy == null || !localPolicy.equals(group.source.find(localPolicy.name()))) {
             return "this cluster has policies that the source lacks. Narrow their patterns, or delete them";
         }
-        String keys = SourcePolicies.unsupportedKeys(here, isQuorum);
+        String keys = SourcePolicies.unsupportedKeys(localPolicy, isQuorum);
         if (keys.isEmpty()) {
             return "they have the same priority, and Leveret takes the first by name. Give them different priorities";
         }
@@ -141,46 +154,51 @@ final class PolicyComparison {
                 .formatted(
                         keys,
                         isQuorum ? "quorum" : "classic",
-                        here.name(),
-                        SourcePolicies.narrowerApplyTo(here, isQuorum));
+                        localPolicy.name(),
+                        SourcePolicies.narrowerApplyTo(localPolicy, isQuorum));
     }
 
     /** A file does not say how many nodes its cluster had, so only named nodes and observed replicas can be missed. */
-    private void addMissingReplicas(List<String> sentences, @Nullable MirroringPolicy here, JsonNode observed) {
-        if (here == null) {
+    private void addMissingReplicas(List<String> sentences, @Nullable MirroringPolicy mirroring, JsonNode sourceQueue) {
+        if (mirroring == null) {
             return;
         }
-        if (here.mode() == HaMode.NODES) {
-            List<String> unknown = here.nodes().stream()
-                    .filter(each -> !dataNodes.contains(each))
+        if (mirroring.mode() == HaMode.NODES) {
+            List<String> unknownNodes = mirroring.nodes().stream()
+                    .filter(node -> !dataNodes.contains(node))
                     .map(NodeName::value)
                     .toList();
-            if (!unknown.isEmpty() && here.asksForMirrors()) {
-                sentences.add((here.nodes().size() - unknown.size() < 2 ? "it loses its mirrors" : "it loses mirrors")
+            if (!unknownNodes.isEmpty() && mirroring.asksForMirrors()) {
+                sentences.add((mirroring.nodes().size() - unknownNodes.size() < 2
+                                ? "it loses its mirrors"
+                                : "it loses mirrors")
                         + ", because ha-params names nodes that this cluster does not have: "
-                        + String.join(", ", unknown) + ". Name nodes of this cluster, or use ha-mode exactly");
+                        + String.join(", ", unknownNodes) + ". Name nodes of this cluster, or use ha-mode exactly");
             }
             return;
         }
-        int there = Math.max(
-                observed.path("members").size(),
-                1 + observed.path("slave_nodes").size());
-        int replicas = here.mode() == HaMode.ALL ? dataNodes.size() : Math.min(here.count(), dataNodes.size());
-        if (replicas < there) {
-            sentences.add("its replicas drop from " + there + " to " + replicas
+        int sourceReplicas = Math.max(
+                sourceQueue.path("members").size(),
+                1 + sourceQueue.path("slave_nodes").size());
+        int replicas =
+                mirroring.mode() == HaMode.ALL ? dataNodes.size() : Math.min(mirroring.count(), dataNodes.size());
+        if (replicas < sourceReplicas) {
+            sentences.add("its replicas drop from " + sourceReplicas + " to " + replicas
                     + (replicas == dataNodes.size() ? ", the number of data nodes here. Add nodes first" : ""));
         }
     }
 
-    private static String keys(Map<String, Object> there, Map<String, Object> here, boolean isQuorum) {
-        Set<String> keys = new TreeSet<>(there.keySet());
-        keys.addAll(here.keySet());
-        keys.removeIf(key -> (isQuorum && key.startsWith("ha-")) || Objects.equals(there.get(key), here.get(key)));
+    private static String describeKeyDifferences(
+            Map<String, Object> sourceDefinition, Map<String, Object> localDefinition, boolean isQuorum) {
+        Set<String> keys = new TreeSet<>(sourceDefinition.keySet());
+        keys.addAll(localDefinition.keySet());
+        keys.removeIf(key -> (isQuorum && key.startsWith("ha-"))
+                || Objects.equals(sourceDefinition.get(key), localDefinition.get(key)));
         return keys.isEmpty() ? "its settings stay the same" : "these keys differ: " + String.join(", ", keys);
     }
 
     /** A note begins in lower case and has no full stop, because it continues a line of the report. */
-    private static String joined(List<String> sentences) {
+    private static String joinSentences(List<String> sentences) {
         StringBuilder text = new StringBuilder(sentences.get(0));
         sentences.stream()
                 .skip(1)

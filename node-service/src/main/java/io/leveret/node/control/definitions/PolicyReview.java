@@ -24,7 +24,7 @@ import tools.jackson.databind.node.MissingNode;
  */
 final class PolicyReview {
     private static final String NAME = "name";
-    private static final int QUEUES_NAMED_MAX = 5;
+    private static final int MAX_LISTED_QUEUES = 5;
 
     private final DefinitionsFile file;
     private final DefinitionsImage image;
@@ -37,87 +37,95 @@ final class PolicyReview {
         this.dataNodes = dataNodes;
     }
 
-    /** @param observed the source's {@code /api/queues}; a missing node if only a file is known */
-    Map<ImportEntry, String> notes(JsonNode observed) {
+    /** @param sourceQueues the source's {@code /api/queues}; a missing node if only a file is known */
+    Map<ImportEntry, String> notes(JsonNode sourceQueues) {
         Map<ImportEntry, String> notes = new HashMap<>();
         if (!file.hasPolicyList()) {
             return notes;
         }
-        Map<List<String>, JsonNode> live = new HashMap<>();
-        observed.forEach(each -> live.put(
-                List.of(each.path("vhost").asString(""), each.path(NAME).asString("")), each));
+        Map<List<String>, JsonNode> sourceQueuesByName = new HashMap<>();
+        sourceQueues.forEach(element -> sourceQueuesByName.put(
+                List.of(element.path("vhost").asString(""), element.path(NAME).asString("")), element));
         Map<String, List<ImportEntry>> queues = byVhost(file.entries("queues"));
         Map<String, List<ImportEntry>> policies = byVhost(file.entries("policies"));
         Map<String, List<ImportEntry>> operatorPolicies = byVhost(file.entries("parameters").stream()
-                .filter(each -> each.optional("component").equals("operator_policy"))
+                .filter(entry -> entry.optionalString("component").equals("operator_policy"))
                 .toList());
         for (VhostName vhost : image.vhosts().keySet()) {
-            List<ImportEntry> plain = policies.getOrDefault(vhost.value(), List.of());
-            List<ImportEntry> operator = operatorPolicies.getOrDefault(vhost.value(), List.of());
-            List<ImportEntry> listed = queues.getOrDefault(vhost.value(), List.of());
-            if (plain.isEmpty() && operator.isEmpty() && listed.isEmpty()) {
+            List<ImportEntry> policyEntries = policies.getOrDefault(vhost.value(), List.of());
+            List<ImportEntry> operatorPolicyEntries = operatorPolicies.getOrDefault(vhost.value(), List.of());
+            List<ImportEntry> queueEntries = queues.getOrDefault(vhost.value(), List.of());
+            if (policyEntries.isEmpty() && operatorPolicyEntries.isEmpty() && queueEntries.isEmpty()) {
                 continue;
             }
             PolicyComparison comparison = new PolicyComparison(
-                    source(vhost, plain, false), source(vhost, operator, true), image, vhost, dataNodes);
-            for (ImportEntry entry : listed) {
-                QueueDefinition queue = image.queues(vhost).get(entry.optional(NAME));
-                JsonNode there =
-                        live.getOrDefault(List.of(vhost.value(), entry.optional(NAME)), MissingNode.getInstance());
-                note(notes, entry, queue == null ? null : comparison.difference(queue, there));
+                    sourcePolicies(vhost, policyEntries, false),
+                    sourcePolicies(vhost, operatorPolicyEntries, true),
+                    image,
+                    vhost,
+                    dataNodes);
+            for (ImportEntry entry : queueEntries) {
+                QueueDefinition queue = image.queues(vhost).get(entry.optionalString(NAME));
+                JsonNode sourceQueue = sourceQueuesByName.getOrDefault(
+                        List.of(vhost.value(), entry.optionalString(NAME)), MissingNode.getInstance());
+                addNote(notes, entry, queue == null ? null : comparison.describeDifference(queue, sourceQueue));
             }
             if (!file.isFromLeveret()) {
-                notePolicies(notes, vhost, comparison, plain, operator);
+                addPolicyNotes(notes, vhost, comparison, policyEntries, operatorPolicyEntries);
             }
         }
         return notes;
     }
 
     private static Map<String, List<ImportEntry>> byVhost(List<ImportEntry> entries) {
-        return entries.stream().collect(Collectors.groupingBy(ImportEntry::vhostAsWritten));
+        return entries.stream().collect(Collectors.groupingBy(ImportEntry::rawVhostName));
     }
 
-    private SourcePolicies source(VhostName vhost, List<ImportEntry> entries, boolean isOperator) {
+    private SourcePolicies sourcePolicies(VhostName vhost, List<ImportEntry> entries, boolean isOperator) {
         List<PolicyDefinition> policies = new ArrayList<>();
-        for (ImportEntry each : entries) {
+        for (ImportEntry entry : entries) {
             JsonNode json =
-                    isOperator ? SettingsImportPlanner.asObject(each.json().path("value")) : each.json();
-            policies.add(SourcePolicies.read(vhost, each.optional(NAME), json));
+                    isOperator ? SettingsImportPlanner.asObject(entry.json().path("value")) : entry.json();
+            policies.add(SourcePolicies.read(vhost, entry.optionalString(NAME), json));
         }
         return new SourcePolicies(policies, file.isFromLeveret());
     }
 
-    private static void note(Map<ImportEntry, String> notes, ImportEntry entry, @Nullable String note) {
-        if (note != null && !entry.isLeftOut()) {
+    private static void addNote(Map<ImportEntry, String> notes, ImportEntry entry, @Nullable String note) {
+        if (note != null && !entry.isOmitted()) {
             notes.put(entry, note);
         }
     }
 
     /** Many files have only policies, and clients declare the queues. So a policy names them, too. */
-    private void notePolicies(
+    private void addPolicyNotes(
             Map<ImportEntry, String> notes,
             VhostName vhost,
             PolicyComparison comparison,
-            List<ImportEntry> plain,
-            List<ImportEntry> operator) {
+            List<ImportEntry> policyEntries,
+            List<ImportEntry> operatorPolicyEntries) {
         Map<String, List<QueueDefinition>> byPolicy = new HashMap<>();
         Map<String, List<QueueDefinition>> byOperatorPolicy = new HashMap<>();
         image.queues(vhost).values().forEach(queue -> {
-            EffectivePolicy effective = comparison.here(queue);
+            EffectivePolicy effective = comparison.localPolicy(queue);
             byPolicy.computeIfAbsent(effective.policy(), name -> new ArrayList<>())
                     .add(queue);
             byOperatorPolicy
                     .computeIfAbsent(effective.operatorPolicy(), name -> new ArrayList<>())
                     .add(queue);
         });
-        plain.forEach(entry -> note(notes, entry, wider(entry, image.policies(vhost), byPolicy)));
-        operator.forEach(entry -> note(notes, entry, wider(entry, image.operatorPolicies(vhost), byOperatorPolicy)));
+        policyEntries.forEach(
+                entry -> addNote(notes, entry, describeWiderScope(entry, image.policies(vhost), byPolicy)));
+        operatorPolicyEntries.forEach(entry ->
+                addNote(notes, entry, describeWiderScope(entry, image.operatorPolicies(vhost), byOperatorPolicy)));
     }
 
     /** Says so if a policy applies to queues for which RabbitMQ skips it, or would take the mirrors of future ones. */
-    private static @Nullable String wider(
-            ImportEntry entry, Map<String, PolicyDefinition> all, Map<String, List<QueueDefinition>> queuesByPolicy) {
-        PolicyDefinition policy = all.get(entry.optional(NAME));
+    private static @Nullable String describeWiderScope(
+            ImportEntry entry,
+            Map<String, PolicyDefinition> policiesByName,
+            Map<String, List<QueueDefinition>> queuesByPolicy) {
+        PolicyDefinition policy = policiesByName.get(entry.optionalString(NAME));
         if (policy == null) {
             return null;
         }
@@ -129,14 +137,17 @@ final class PolicyReview {
                     .filter(queue -> queue.isQuorum() == isQuorum)
                     .map(queue -> queue.name().value())
                     .toList();
-            String outranked = isQuorum || keys.isEmpty() ? null : outrankedMirroring(policy, all);
-            if (!keys.isEmpty() && (!names.isEmpty() || outranked != null)) {
+            String outrankedPolicy =
+                    isQuorum || keys.isEmpty() ? null : findOutrankedMirroringPolicy(policy, policiesByName);
+            if (!keys.isEmpty() && (!names.isEmpty() || outrankedPolicy != null)) {
                 sentences.add("RabbitMQ skips it for %s queues because of %s, but here it applies to %s%s. %s"
                         .formatted(
                                 isQuorum ? "quorum" : "classic",
                                 keys,
-                                names.isEmpty() ? "those that match" : named(names),
-                                outranked == null ? "" : ", and outranks the mirroring policy '" + outranked + "'",
+                                names.isEmpty() ? "those that match" : describeQueues(names),
+                                outrankedPolicy == null
+                                        ? ""
+                                        : ", and outranks the mirroring policy '" + outrankedPolicy + "'",
                                 "Set its apply-to to " + SourcePolicies.narrowerApplyTo(policy, isQuorum)));
             }
         }
@@ -144,24 +155,25 @@ final class PolicyReview {
     }
 
     /** A mirroring policy that loses against this one wherever both match a classic queue. */
-    private static @Nullable String outrankedMirroring(PolicyDefinition policy, Map<String, PolicyDefinition> all) {
+    private static @Nullable String findOutrankedMirroringPolicy(
+            PolicyDefinition policy, Map<String, PolicyDefinition> policiesByName) {
         if (!PolicyMatcher.isForClassicQueues(policy) || policy.definition().containsKey(PolicyKeys.HA_MODE)) {
             return null;
         }
-        return all.values().stream()
+        return policiesByName.values().stream()
                 .filter(other -> PolicyMatcher.isForClassicQueues(other)
                         && other.definition().containsKey(PolicyKeys.HA_MODE))
-                .filter(other -> PolicyMatcher.BEST_FIRST.compare(policy, other) < 0)
+                .filter(other -> PolicyMatcher.PRECEDENCE_ORDER.compare(policy, other) < 0)
                 .map(PolicyDefinition::name)
                 .findFirst()
                 .orElse(null);
     }
 
-    private static String named(List<String> queues) {
+    private static String describeQueues(List<String> queues) {
         return queues.stream()
-                        .limit(QUEUES_NAMED_MAX)
+                        .limit(MAX_LISTED_QUEUES)
                         .map(name -> "'" + name + "'")
                         .collect(Collectors.joining(", "))
-                + (queues.size() > QUEUES_NAMED_MAX ? " and " + (queues.size() - QUEUES_NAMED_MAX) + " more" : "");
+                + (queues.size() > MAX_LISTED_QUEUES ? " and " + (queues.size() - MAX_LISTED_QUEUES) + " more" : "");
     }
 }

@@ -33,7 +33,7 @@ final class SettingsImportPlanner {
     private final ImportPlan plan;
     private final ImportNotes notes;
     private final FeatureFlags flags;
-    private final Set<VhostName> limited = new HashSet<>();
+    private final Set<VhostName> vhostsWithLimits = new HashSet<>();
 
     SettingsImportPlanner(DefinitionsFile file, ImportPlan plan, ImportNotes notes, FeatureFlags flags) {
         this.flags = flags;
@@ -43,61 +43,62 @@ final class SettingsImportPlanner {
     }
 
     /** Policies come before queues, so that these begin with their mirrors. */
-    void readBeforeQueues() {
-        plan.readLast(file.entries("global_parameters"), this::globalParameter);
-        plan.readLast(parameters(false), this::parameter);
-        plan.read(file.entries("vhosts"), this::limits);
-        plan.readLast(
+    void planBeforeQueues() {
+        plan.planLastWins(file.entries("global_parameters"), this::planGlobalParameter);
+        plan.planLastWins(parameters(false), this::planParameter);
+        plan.planEach(file.entries("vhosts"), this::planVhostLimits);
+        plan.planLastWins(
                 file.entries("policies"),
-                entry -> plan.add(entry, new DefinitionChange.PutPolicy(policy(entry, entry.json(), false))));
+                entry -> plan.add(entry, new DefinitionChange.PutPolicy(readPolicy(entry, entry.json(), false))));
     }
 
     /** A shovel would declare a missing queue, with other arguments than those in the file. */
-    void readAfterQueues() {
-        plan.readLast(parameters(true), this::shovel);
+    void planAfterQueues() {
+        plan.planLastWins(parameters(true), this::planShovel);
     }
 
     private List<ImportEntry> parameters(boolean isShovel) {
         return file.entries("parameters").stream()
-                .filter(each -> each.optional("component").equals(ShovelReader.COMPONENT) == isShovel)
+                .filter(entry -> entry.optionalString("component").equals(ShovelReader.COMPONENT) == isShovel)
                 .toList();
     }
 
-    private void globalParameter(ImportEntry entry) {
+    private void planGlobalParameter(ImportEntry entry) {
         String name = entry.addressableName();
-        if (ReservedNames.hasGlobal(name)) {
+        if (ReservedNames.isReservedGlobal(name)) {
             entry.skip("each cluster keeps its own feature flags and migration");
         } else {
-            Object value = Json.value(entry.json().path(VALUE));
+            Object value = Json.toValue(entry.json().path(VALUE));
             plan.add(entry, new DefinitionChange.PutGlobalParameter(name, Objects.requireNonNullElse(value, "")));
         }
     }
 
-    private PolicyDefinition policy(ImportEntry entry, JsonNode json, boolean isOperator) {
+    private PolicyDefinition readPolicy(ImportEntry entry, JsonNode json, boolean isOperator) {
         PolicyDefinition policy =
-                PolicyResource.definition(plan.vhost(entry), entry.addressableName(), json, isOperator);
-        notes.onKeys(entry, policy);
+                PolicyResource.parseDefinition(plan.requireVhost(entry), entry.addressableName(), json, isOperator);
+        notes.checkPolicyKeys(entry, policy);
         return policy;
     }
 
-    private void parameter(ImportEntry entry) {
-        VhostName vhost = plan.vhost(entry);
-        String component = entry.text("component");
+    private void planParameter(ImportEntry entry) {
+        VhostName vhost = plan.requireVhost(entry);
+        String component = entry.requiredString("component");
         JsonNode value = entry.json().path(VALUE);
         if (component.equals("operator_policy")) {
-            plan.add(entry, new DefinitionChange.PutOperatorPolicy(policy(entry, asObject(value), true)));
+            plan.add(entry, new DefinitionChange.PutOperatorPolicy(readPolicy(entry, asObject(value), true)));
         } else if (component.equals(VHOST_LIMITS)) {
-            limited.add(vhost);
-            plan.add(entry, put(vhost, component, entry.addressableName(), asObject(value)));
+            vhostsWithLimits.add(vhost);
+            plan.add(entry, putParameterChange(vhost, component, entry.addressableName(), asObject(value)));
         } else if (ParameterResource.COMPONENTS.contains(component)) {
             String name = entry.addressableName();
-            Creator author = author(entry, plan.image().parameter(vhost, component, name));
+            Creator author = resolveAuthor(entry, plan.image().parameter(vhost, component, name));
             plan.add(
                     entry,
                     new DefinitionChange.PutParameter(
-                            ParameterResource.definition(vhost, component, name, value, author)));
+                            ParameterResource.parseDefinition(vhost, component, name, value, author)));
             if (author != null && author.hasInternalRights() && plan.image().user(author.name()) == null) {
-                entry.note("it has no rights in this cluster, because its author '" + author + "' is not a user here");
+                entry.addNote(
+                        "it has no rights in this cluster, because its author '" + author + "' is not a user here");
             }
         } else {
             entry.skip("Leveret does not have the plugin for the component '" + component + "'");
@@ -105,12 +106,12 @@ final class SettingsImportPlanner {
     }
 
     /** An import never gives a parameter more rights. A new one that names no author is the operator's. */
-    private @Nullable Creator author(ImportEntry entry, @Nullable ParameterDefinition current) {
+    private @Nullable Creator resolveAuthor(ImportEntry entry, @Nullable ParameterDefinition current) {
         if (entry.json().hasNonNull(EXTERNAL_AUTHOR)) {
             return externalAuthor(entry.json().path(EXTERNAL_AUTHOR));
         }
         if (entry.json().hasNonNull(AUTHOR)) {
-            return new Creator(new UserName(entry.text(AUTHOR)));
+            return new Creator(new UserName(entry.requiredString(AUTHOR)));
         }
         return current == null ? null : current.creator();
     }
@@ -124,36 +125,37 @@ final class SettingsImportPlanner {
             throw new IllegalArgumentException(EXTERNAL_AUTHOR + " needs a name and a backend");
         }
         Creator.Grant grant = new Creator.Grant(
-                author.path("backend").asString(), texts(author.path("tags")), texts(author.path("scopes")));
+                author.path("backend").asString(), toStrings(author.path("tags")), toStrings(author.path("scopes")));
         return new Creator(new UserName(author.path("name").asString()), grant);
     }
 
-    private static List<String> texts(JsonNode list) {
-        return list.values().stream().map(each -> each.asString("")).toList();
+    private static List<String> toStrings(JsonNode list) {
+        return list.values().stream().map(element -> element.asString("")).toList();
     }
 
     /** The limits in a vhost count unless the file has them as a parameter, too. */
-    private void limits(ImportEntry entry) {
+    private void planVhostLimits(ImportEntry entry) {
         VhostName vhost = new VhostName(entry.addressableName());
         JsonNode limits = asObject(entry.json().path("limits"));
-        if (!limits.isEmpty() && !limited.contains(vhost)) {
-            plan.addPart(entry, put(vhost, VHOST_LIMITS, "limits", limits));
+        if (!limits.isEmpty() && !vhostsWithLimits.contains(vhost)) {
+            plan.addUpdate(entry, putParameterChange(vhost, VHOST_LIMITS, "limits", limits));
         }
     }
 
-    private void shovel(ImportEntry entry) {
+    private void planShovel(ImportEntry entry) {
         JsonNode value = entry.json().path(VALUE);
         if (Stream.of("src-protocol", "dest-protocol")
                 .anyMatch(key -> value.path(key).asString("").equals("amqp10"))) {
             entry.skip("Leveret does not support AMQP 1.0 shovels");
         } else {
-            parameter(entry);
-            ImportNotes.onShovel(entry, plan.image());
+            planParameter(entry);
+            ImportNotes.checkShovel(entry, plan.image());
         }
     }
 
-    private static DefinitionChange put(VhostName vhost, String component, String name, JsonNode value) {
-        return new DefinitionChange.PutParameter(ParameterResource.definition(vhost, component, name, value, null));
+    private static DefinitionChange putParameterChange(VhostName vhost, String component, String name, JsonNode value) {
+        return new DefinitionChange.PutParameter(
+                ParameterResource.parseDefinition(vhost, component, name, value, null));
     }
 
     /** Some versions write an object as a list of pairs. Other values stay as they are. */

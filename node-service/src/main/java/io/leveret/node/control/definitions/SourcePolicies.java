@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
  */
 final class SourcePolicies {
     /** The {@code unsupported_policies} of RabbitMQ 3.13.7. {@code PolicyComparisonIT} checks both lists against it. */
-    private static final Set<String> NOT_FOR_CLASSIC = Set.of(
+    private static final Set<String> UNSUPPORTED_FOR_CLASSIC = Set.of(
             PolicyKeys.MAX_AGE,
             PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES,
             PolicyKeys.QUEUE_LEADER_LOCATOR,
@@ -34,7 +34,7 @@ final class SourcePolicies {
             PolicyKeys.MAX_IN_MEMORY_BYTES,
             PolicyKeys.TARGET_GROUP_SIZE);
 
-    private static final Set<String> NOT_FOR_QUORUM = Set.of(
+    private static final Set<String> UNSUPPORTED_FOR_QUORUM = Set.of(
             PolicyKeys.QUEUE_MODE,
             PolicyKeys.HA_MODE,
             PolicyKeys.HA_PARAMS,
@@ -52,12 +52,12 @@ final class SourcePolicies {
 
     /** @param policies of several with one name, the last counts */
     SourcePolicies(Collection<PolicyDefinition> policies, boolean isLeveret) {
-        policies.forEach(each -> byName.put(each.name(), each));
+        policies.forEach(policy -> byName.put(policy.name(), policy));
         this.isLeveret = isLeveret;
         // Without their keys, the matcher goes by pattern, apply-to and priority alone.
         this.matcher = new PolicyMatcher(
                 byName.values().stream()
-                        .map(each -> isLeveret ? each : withoutKeys(each))
+                        .map(policy -> isLeveret ? policy : withoutKeys(policy))
                         .toList(),
                 List.of());
     }
@@ -75,47 +75,48 @@ final class SourcePolicies {
                 json.path("pattern").asString(""),
                 ApplyTo.of(json.path("apply-to").asString("")).orElse(ApplyTo.ALL),
                 json.path("priority").asInt(0),
-                Json.object(json.path("definition")));
+                Json.toMap(json.path("definition")));
     }
 
     /** The keys for which RabbitMQ skips a policy for this type of queue, with commas; empty if it does not. */
     static String unsupportedKeys(PolicyDefinition policy, boolean isQuorum) {
         return policy.definition().keySet().stream()
-                .filter((isQuorum ? NOT_FOR_QUORUM : NOT_FOR_CLASSIC)::contains)
+                .filter((isQuorum ? UNSUPPORTED_FOR_QUORUM : UNSUPPORTED_FOR_CLASSIC)::contains)
                 .sorted()
                 .collect(Collectors.joining(", "));
     }
 
     /** The {@code apply-to} that keeps a policy away from the type of queue for which RabbitMQ skips it. */
     static String narrowerApplyTo(PolicyDefinition policy, boolean isQuorum) {
-        boolean isForNeither = !unsupportedKeys(policy, !isQuorum).isEmpty();
-        return (isForNeither ? ApplyTo.STREAMS : isQuorum ? ApplyTo.CLASSIC_QUEUES : ApplyTo.QUORUM_QUEUES).word();
+        boolean isUnsupportedByBoth = !unsupportedKeys(policy, !isQuorum).isEmpty();
+        return (isUnsupportedByBoth ? ApplyTo.STREAMS : isQuorum ? ApplyTo.CLASSIC_QUEUES : ApplyTo.QUORUM_QUEUES)
+                .word();
     }
 
     @Nullable
-    PolicyDefinition named(String name) {
+    PolicyDefinition find(String name) {
         return byName.get(name);
     }
 
     /**
      * The policies of which one applies to the queue: several only in a tie.
      *
-     * @param observed the name of the policy that the running source reports, which settles a tie; empty if unknown
+     * @param reportedName the name of the policy that the running source reports, which settles a tie; empty if unknown
      */
-    List<PolicyDefinition> candidates(QueueDefinition queue, String observed) {
-        List<PolicyDefinition> matching = matcher.matchingQueue(queue).stream()
-                .map(each -> Objects.requireNonNull(byName.get(each.name())))
-                .filter(each ->
-                        isLeveret || unsupportedKeys(each, queue.isQuorum()).isEmpty())
+    List<PolicyDefinition> candidates(QueueDefinition queue, String reportedName) {
+        List<PolicyDefinition> matching = matcher.matchingPolicies(queue).stream()
+                .map(policy -> Objects.requireNonNull(byName.get(policy.name())))
+                .filter(policy ->
+                        isLeveret || unsupportedKeys(policy, queue.isQuorum()).isEmpty())
                 .toList();
-        List<PolicyDefinition> best = matching.stream()
-                .takeWhile(each -> each.priority() == matching.get(0).priority())
+        List<PolicyDefinition> highestPriority = matching.stream()
+                .takeWhile(policy -> policy.priority() == matching.get(0).priority())
                 .limit(isLeveret ? 1 : Integer.MAX_VALUE)
                 .toList();
-        return best.stream()
-                .filter(each -> each.name().equals(observed))
+        return highestPriority.stream()
+                .filter(policy -> policy.name().equals(reportedName))
                 .findFirst()
                 .map(List::of)
-                .orElse(best);
+                .orElse(highestPriority);
     }
 }

@@ -27,24 +27,24 @@ import tools.jackson.databind.JsonNode;
 public final class StartupDefinitions {
     private static final Logger LOG = LoggerFactory.getLogger(StartupDefinitions.class);
     /** The status with which an import stops at a limit of the node. */
-    private static final int LIMIT_REACHED = 400;
+    private static final int LIMIT_REACHED_STATUS = 400;
 
     private final Path path;
-    private final DefinitionsFile objects;
+    private final DefinitionsFile definitions;
 
-    private StartupDefinitions(Path path, DefinitionsFile objects) {
+    private StartupDefinitions(Path path, DefinitionsFile definitions) {
         this.path = path;
-        this.objects = objects.withoutReservedQueues();
+        this.definitions = definitions.skipReservedQueues();
     }
 
     /** Reads the file or folder, and changes nothing yet. @throws IOException when it cannot be used; says why */
     public static StartupDefinitions read(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
-            return new StartupDefinitions(path, DefinitionsFile.of(json(path)));
+            return new StartupDefinitions(path, DefinitionsFile.of(readJson(path)));
         }
         List<Path> files;
-        try (Stream<Path> all = Files.list(path)) {
-            files = all.filter(each -> each.toString().endsWith(".json"))
+        try (Stream<Path> entries = Files.list(path)) {
+            files = entries.filter(each -> each.toString().endsWith(".json"))
                     .sorted()
                     .toList();
         } catch (IOException e) {
@@ -56,14 +56,14 @@ public final class StartupDefinitions {
                     path
                             + ": this is a directory without *.json files. Check load_definitions, and the source of the volume mount");
         }
-        DefinitionsFile objects = new DefinitionsFile(null);
+        DefinitionsFile definitions = new DefinitionsFile(null);
         for (Path each : files) {
-            objects.add(each.getFileName() + " ", json(each));
+            definitions.add(each.getFileName() + " ", readJson(each));
         }
-        return new StartupDefinitions(path, objects);
+        return new StartupDefinitions(path, definitions);
     }
 
-    private static JsonNode json(Path file) throws IOException {
+    private static JsonNode readJson(Path file) throws IOException {
         try {
             if (LenientJson.read(Files.readAllBytes(file)) instanceof Map<?, ?> object) {
                 return Json.MAPPER.valueToTree(object);
@@ -78,27 +78,27 @@ public final class StartupDefinitions {
 
     /** Whether the definitions say who may log in. */
     public boolean hasUsers() {
-        return !objects.entries("users").isEmpty();
+        return !definitions.entries("users").isEmpty();
     }
 
     /** The names of the vhosts. */
-    public Set<String> vhosts() {
-        return objects.entries("vhosts").stream()
-                .map(each -> each.optional("name"))
+    public Set<String> vhostNames() {
+        return definitions.entries("vhosts").stream()
+                .map(entry -> entry.optionalString("name"))
                 .collect(Collectors.toSet());
     }
 
     /** Adds the objects, and logs the report. Blocks until they are there. @throws IOException names all refused ones */
-    public void load(ControlContext scope) throws IOException {
+    public void load(ControlContext context) throws IOException {
         try {
-            DefinitionsImport planned = DefinitionsImport.plan(scope, objects, null);
-            if (planned.isRefused()) {
+            DefinitionsImport plannedImport = DefinitionsImport.plan(context, definitions, null);
+            if (plannedImport.hasRefusedEntries()) {
                 throw new IOException(
-                        path + ": " + String.join("; ", planned.report().faults()));
+                        path + ": " + String.join("; ", plannedImport.report().faults()));
             }
-            planned.apply(Definitions.BY_ITSELF).log(path.toString());
+            plannedImport.apply(Definitions.INTERNAL_AUTHOR).log(path.toString());
         } catch (ControlApiException e) {
-            if (e.status() != LIMIT_REACHED) {
+            if (e.status() != LIMIT_REACHED_STATUS) {
                 throw new IOException(path + ": " + e.reason());
             }
             // Only a node that runs lets an operator make room.

@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Plans the queues, exchanges and bindings of a definitions file. One thread. */
 final class TopologyImportPlanner {
-    private static final String TYPE = "x-queue-type";
+    private static final String QUEUE_TYPE = "x-queue-type";
 
     private final ImportPlan plan;
 
@@ -29,57 +29,57 @@ final class TopologyImportPlanner {
         this.plan = plan;
     }
 
-    void read(DefinitionsFile file) {
-        plan.read(file.entries("queues"), this::queue);
-        plan.read(file.entries("exchanges"), this::exchange);
-        plan.read(file.entries("bindings"), this::binding);
+    void planAll(DefinitionsFile file) {
+        plan.planEach(file.entries("queues"), this::planQueue);
+        plan.planEach(file.entries("exchanges"), this::planExchange);
+        plan.planEach(file.entries("bindings"), this::planBinding);
     }
 
-    private void queue(ImportEntry entry) {
+    private void planQueue(ImportEntry entry) {
         QueueDefinition queue = queueDefinition(entry);
         if (queue.kind().isInternal()) {
             entry.skip("the name belongs to an internal queue of the broker");
             return;
         }
-        if ("stream".equals(queue.arguments().get(TYPE))) {
+        if ("stream".equals(queue.arguments().get(QUEUE_TYPE))) {
             entry.skip(
                     "Leveret does not support streams, and a queue in its place would not let consumers replay messages");
             return;
         }
-        check(DefinitionImportValidator.fault(queue));
-        declare(
+        throwIfPresent(DefinitionImportValidator.validate(queue));
+        planDeclaration(
                 entry,
                 new DefinitionChange.DeclareQueue(queue, null),
                 plan.image().queue(queue.name()) != null);
         if (queue.isQuorum()) {
-            entry.differs(
+            entry.markChanged(
                     "a quorum queue is a mirrored queue here: it needs no policy, and confirms need most of its copies");
         }
-        ImportNotes.onArguments(entry, queue);
+        ImportNotes.checkQueueArguments(entry, queue);
     }
 
     /** The type is that of the argument, else that of the member {@code type}, else the default one of the vhost. */
     private QueueDefinition queueDefinition(ImportEntry entry) {
-        QueueName name = new QueueName(plan.vhost(entry), entry.text("name"));
+        QueueName name = new QueueName(plan.requireVhost(entry), entry.requiredString("name"));
         boolean isDurable = QueueResource.flag(entry.json(), "durable");
         boolean isAutoDelete = QueueResource.flag(entry.json(), "auto_delete");
         Map<String, Object> arguments = new LinkedHashMap<>(entry.arguments());
-        arguments.remove(TYPE, "undefined");
-        String type = entry.optional("type");
-        String usual = plan.image().vhostSettings(name.vhost()).defaultQueueType();
+        arguments.remove(QUEUE_TYPE, "undefined");
+        String type = entry.optionalString("type");
+        String defaultType = plan.image().vhostSettings(name.vhost()).defaultQueueType();
         if (type.equals("quorum") || type.equals("stream")) {
-            arguments.putIfAbsent(TYPE, type);
-        } else if (usual != null && isDurable && !isAutoDelete) {
-            arguments.putIfAbsent(TYPE, usual);
+            arguments.putIfAbsent(QUEUE_TYPE, type);
+        } else if (defaultType != null && isDurable && !isAutoDelete) {
+            arguments.putIfAbsent(QUEUE_TYPE, defaultType);
         }
         return new QueueDefinition(name, isDurable, false, isAutoDelete, Collections.unmodifiableMap(arguments));
     }
 
-    private void exchange(ImportEntry entry) {
-        ExchangeName name = new ExchangeName(plan.vhost(entry), entry.text("name"));
-        boolean isThere = plan.image().exchange(name) != null;
+    private void planExchange(ImportEntry entry) {
+        ExchangeName name = new ExchangeName(plan.requireVhost(entry), entry.requiredString("name"));
+        boolean exists = plan.image().exchange(name) != null;
         if (name.value().isEmpty() || name.value().startsWith("amq.")) {
-            if (!isThere) {
+            if (!exists) {
                 entry.skip("names with 'amq.' belong to the broker, which has no such exchange");
             }
             return;
@@ -92,36 +92,36 @@ final class TopologyImportPlanner {
                 QueueResource.flag(json, "auto_delete"),
                 QueueResource.flag(json, "internal"),
                 entry.arguments());
-        Optional<String> missing = DefinitionImportValidator.missingType(exchange);
-        if (missing.isPresent()) {
-            entry.skip("Leveret does not have the plugin for the exchange type '" + missing.get() + "'");
+        Optional<String> unsupportedType = DefinitionImportValidator.unsupportedType(exchange);
+        if (unsupportedType.isPresent()) {
+            entry.skip("Leveret does not have the plugin for the exchange type '" + unsupportedType.get() + "'");
             return;
         }
-        check(DefinitionImportValidator.fault(exchange));
-        if (!isThere && DelayQueue.isNeededBy(exchange)) {
-            plan.addPart(entry, new DefinitionChange.DeclareQueue(DelayQueue.of(exchange), null));
+        throwIfPresent(DefinitionImportValidator.validate(exchange));
+        if (!exists && DelayQueue.isNeededBy(exchange)) {
+            plan.addUpdate(entry, new DefinitionChange.DeclareQueue(DelayQueue.of(exchange), null));
         }
-        declare(entry, new DefinitionChange.DeclareExchange(exchange), isThere);
+        planDeclaration(entry, new DefinitionChange.DeclareExchange(exchange), exists);
     }
 
     /** An existing object with other properties stays as it is, because replacing it could delete messages. */
-    private void declare(ImportEntry entry, DefinitionChange change, boolean isThere) {
+    private void planDeclaration(ImportEntry entry, DefinitionChange change, boolean exists) {
         plan.add(
                 entry,
                 change,
-                isThere ? reason -> entry.skip("the existing one stays as it is: " + reason) : entry::refuse);
+                exists ? reason -> entry.skip("the existing one stays as it is: " + reason) : entry::refuse);
     }
 
-    private void binding(ImportEntry entry) {
-        Kind kind = switch (entry.text("destination_type")) {
+    private void planBinding(ImportEntry entry) {
+        Kind kind = switch (entry.requiredString("destination_type")) {
             case "queue" -> Kind.QUEUE;
             case "exchange" -> Kind.EXCHANGE;
             default -> throw new IllegalArgumentException("the destination_type must be queue or exchange");
         };
         BindingDefinition binding = new BindingDefinition(
-                new ExchangeName(plan.vhost(entry), entry.text("source")),
-                new Destination(kind, entry.text("destination")),
-                ShortString.checked("routing_key", entry.optional("routing_key")),
+                new ExchangeName(plan.requireVhost(entry), entry.requiredString("source")),
+                new Destination(kind, entry.requiredString("destination")),
+                ShortString.checked("routing_key", entry.optionalString("routing_key")),
                 entry.arguments());
         if (kind == Kind.QUEUE && QueueKind.of(binding.destination().name()).isInternal()) {
             entry.skip("an internal queue cannot be bound");
@@ -129,14 +129,14 @@ final class TopologyImportPlanner {
         }
         ExchangeDefinition source = plan.image().exchange(binding.source());
         if (source != null) {
-            check(DefinitionImportValidator.fault(source, binding));
+            throwIfPresent(DefinitionImportValidator.validate(source, binding));
         }
         plan.add(entry, new DefinitionChange.Bind(binding), entry::skip);
     }
 
-    private static void check(Optional<String> fault) {
-        if (fault.isPresent()) {
-            throw new IllegalArgumentException(fault.get());
+    private static void throwIfPresent(Optional<String> error) {
+        if (error.isPresent()) {
+            throw new IllegalArgumentException(error.get());
         }
     }
 }

@@ -18,38 +18,38 @@ import java.util.concurrent.TimeoutException;
 
 /** Waits for stages on the threads of the HTTP server, and converts their failures to refusals. */
 public final class Await {
-    private static final long SECONDS_MAX = 25;
+    private static final long TIMEOUT_SECONDS = 25;
 
     private Await() {}
 
     /** The result of a request that changes nothing, or whose outcome may be lost. */
     public static <T> T result(CompletionStage<T> stage) {
         try {
-            return stage.toCompletableFuture().get(SECONDS_MAX, TimeUnit.SECONDS);
+            return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            throw refusal(e.getCause() == null ? e : e.getCause());
+            throw toApiException(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
-            throw ControlApiException.unknownOutcome(Causes.timedOut("request", Duration.ofSeconds(SECONDS_MAX)));
+            throw ControlApiException.unknownOutcome(Causes.timedOut("request", Duration.ofSeconds(TIMEOUT_SECONDS)));
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             throw ControlApiException.unknownOutcome("this node is stopping");
         }
     }
 
     /** The outcome of a change. A refused change throws. */
     public static Outcome outcome(CompletionStage<Outcome> stage) {
-        return checked(result(stage));
+        return throwIfRefused(result(stage));
     }
 
     /** Returns the outcome unless it is a refusal, which throws. */
-    static Outcome checked(Outcome outcome) {
+    static Outcome throwIfRefused(Outcome outcome) {
         if (outcome.isRefused()) {
-            throw refusal(outcome.requireRefusal());
+            throw toApiException(outcome.requireRefusal());
         }
         return outcome;
     }
 
-    private static ControlApiException refusal(Outcome.Refusal refusal) {
+    private static ControlApiException toApiException(Outcome.Refusal refusal) {
         return switch (refusal.kind()) {
             case NOT_FOUND -> ControlApiException.notFound();
             case ACCESS_REFUSED -> ControlApiException.accessRefused();
@@ -58,34 +58,34 @@ public final class Await {
         };
     }
 
-    private static RuntimeException refusal(Throwable fault) {
-        if (fault instanceof BrokerException refused) {
-            return refusal(refused);
+    private static RuntimeException toApiException(Throwable failure) {
+        if (failure instanceof BrokerException exception) {
+            return toApiException(exception);
         }
-        if (fault instanceof AccessRefusedException refused) {
-            return ControlApiException.of(refused);
+        if (failure instanceof AccessRefusedException exception) {
+            return ControlApiException.of(exception);
         }
-        if (fault instanceof DefinitionsUnavailableException) {
-            return ControlApiException.unknownOutcome(String.valueOf(fault.getMessage()));
+        if (failure instanceof DefinitionsUnavailableException) {
+            return ControlApiException.unknownOutcome(String.valueOf(failure.getMessage()));
         }
-        if (fault instanceof QueueUnavailableException) {
-            return ControlApiException.badRequest(String.valueOf(fault.getMessage()));
+        if (failure instanceof QueueUnavailableException) {
+            return ControlApiException.badRequest(String.valueOf(failure.getMessage()));
         }
-        if (fault instanceof LoginsOverloadedException) {
-            return ControlApiException.unavailable(String.valueOf(fault.getMessage()));
+        if (failure instanceof LoginsOverloadedException) {
+            return ControlApiException.unavailable(String.valueOf(failure.getMessage()));
         }
-        if (fault instanceof ConnectException) {
-            return ControlApiException.unavailable(Causes.describe(fault));
+        if (failure instanceof ConnectException) {
+            return ControlApiException.unavailable(Causes.describe(failure));
         }
-        if (fault instanceof IOException) {
-            return ControlApiException.unknownOutcome(Causes.describe(fault));
+        if (failure instanceof IOException) {
+            return ControlApiException.unknownOutcome(Causes.describe(failure));
         }
-        return fault instanceof RuntimeException runtime ? runtime : new IllegalStateException(fault);
+        return failure instanceof RuntimeException runtime ? runtime : new IllegalStateException(failure);
     }
 
-    private static ControlApiException refusal(BrokerException refused) {
-        String reason = String.valueOf(refused.getMessage());
-        return switch (refused.kind()) {
+    private static ControlApiException toApiException(BrokerException exception) {
+        String reason = String.valueOf(exception.getMessage());
+        return switch (exception.kind()) {
             case NOT_FOUND -> new ControlApiException(404, "not_found", reason);
             case ACCESS_REFUSED -> ControlApiException.accessRefused();
             case RESOURCE_ERROR -> ControlApiException.unavailable(reason);

@@ -20,27 +20,28 @@ final class BodyLimits {
 
     /** @param isDefinitions whether the body is a definitions file, which has the arguments of objects further down */
     static void check(byte[] body, boolean isDefinitions, long heapBytes) {
-        int depthMax = isDefinitions ? LenientJson.DEPTH_MAX : FieldTableCodec.DEPTH_MAX;
+        int maxDepth = isDefinitions ? LenientJson.DEPTH_MAX : FieldTableCodec.MAX_DEPTH;
         long tokens = 0;
         try (JsonParser parser = Json.MAPPER.createParser(body)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 check(token, parser);
-                if (parser.streamReadContext().getNestingDepth() > depthMax) {
+                if (parser.streamReadContext().getNestingDepth() > maxDepth) {
                     throw ControlApiException.badRequest(
-                            "not_json: objects and lists are nested more than " + depthMax + " deep");
+                            "not_json: objects and lists are nested more than " + maxDepth + " deep");
                 }
                 tokens++;
             }
         } catch (JacksonException e) {
             throw ControlApiException.badRequest("not_json");
         }
-        long needed = tokens * HEAP_BYTES_PER_TOKEN;
-        long most = HeapBudget.DEFINITIONS.of(heapBytes);
-        if (needed > most) {
+        long requiredBytes = tokens * HEAP_BYTES_PER_TOKEN;
+        long budgetBytes = HeapBudget.DEFINITIONS.bytesFor(heapBytes);
+        if (requiredBytes > budgetBytes) {
             throw new ControlApiException(
                     413,
                     "too_large",
-                    "the request body needs a node with a heap of " + ((needed * (heapBytes / most)) >> 20)
+                    "the request body needs a node with a heap of "
+                            + ((requiredBytes * (heapBytes / budgetBytes)) >> 20)
                             + " MiB, and this one has " + (heapBytes >> 20)
                             + ". Send it in parts, or raise -Xmx in LEVERET_JAVA_OPTS");
         }
@@ -51,15 +52,15 @@ final class BodyLimits {
                 ? parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
                 : token == JsonToken.VALUE_NUMBER_FLOAT && Double.isInfinite(parser.getDoubleValue());
         if (isTooLarge) {
-            throw ControlApiException.badRequest("the number at " + place(parser) + " does not fit into 64 bits");
+            throw ControlApiException.badRequest("the number at " + jsonPointer(parser) + " does not fit into 64 bits");
         }
         if (token == JsonToken.PROPERTY_NAME && !ShortString.fits(parser.currentName())) {
             throw ControlApiException.badRequest(
-                    "a name is longer than " + ShortString.BYTES_MAX + " bytes, at " + place(parser));
+                    "a name is longer than " + ShortString.BYTES_MAX + " bytes, at " + jsonPointer(parser));
         }
     }
 
-    private static String place(JsonParser parser) {
+    private static String jsonPointer(JsonParser parser) {
         return parser.streamReadContext().pathAsPointer().toString();
     }
 }

@@ -25,8 +25,8 @@ public final class ControlApiException extends RuntimeException {
     }
 
     /** Clients know this reason as a list of words. */
-    public static ControlApiException badRequest(List<String> words) {
-        return new ControlApiException(400, "bad_request", words);
+    public static ControlApiException badRequest(List<String> reasons) {
+        return new ControlApiException(400, "bad_request", reasons);
     }
 
     public static ControlApiException badRequest(String reason) {
@@ -38,7 +38,7 @@ public final class ControlApiException extends RuntimeException {
         return new ControlApiException(404, "Object Not Found", "Not Found");
     }
 
-    public static ControlApiException noVhost() {
+    public static ControlApiException vhostNotFound() {
         return new ControlApiException(404, "not_found", "vhost_not_found");
     }
 
@@ -55,20 +55,20 @@ public final class ControlApiException extends RuntimeException {
         return new ControlApiException(502, "auth_backend_unavailable", String.valueOf(outage.getMessage()));
     }
 
-    static ControlApiException of(AccessRefusedException refused) {
-        BackendUnavailableException outage = refused.outage();
+    static ControlApiException of(AccessRefusedException accessRefusal) {
+        BackendUnavailableException outage = accessRefusal.outage();
         if (outage != null) {
             return of(outage);
         }
-        return refused.isPassive() ? badRequest(String.valueOf(refused.getMessage())) : accessRefused();
+        return accessRefusal.isPassive() ? badRequest(String.valueOf(accessRefusal.getMessage())) : accessRefused();
     }
 
     /** The refusal that an exception of a handler stands for; null for a fault of ours. */
-    public static @Nullable ControlApiException in(RuntimeException thrown) {
+    public static @Nullable ControlApiException fromException(RuntimeException thrown) {
         if (thrown instanceof ControlApiException refusal) {
             return refusal;
-        } else if (thrown instanceof AccessRefusedException refused) {
-            return of(refused);
+        } else if (thrown instanceof AccessRefusedException accessRefusal) {
+            return of(accessRefusal);
         } else if (thrown instanceof BackendUnavailableException outage) {
             return of(outage);
         }

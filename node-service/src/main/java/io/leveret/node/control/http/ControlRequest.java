@@ -11,13 +11,13 @@ import tools.jackson.databind.JsonNode;
 /**
  * A request with a valid signature.
  *
- * @param parts the values of the route's variables in the path, decoded
+ * @param pathParams the values of the route's variables in the path, decoded
  * @param login the user who sends the request; null for the operator, who may do everything
  * @param memory what the request may take for its answer
  */
 public record ControlRequest(
         String method,
-        Map<String, String> parts,
+        Map<String, String> pathParams,
         Map<String, String> query,
         Map<String, String> headers,
         byte[] body,
@@ -32,17 +32,17 @@ public record ControlRequest(
 
     /** The user who sends the request, if internal permissions count for that one. */
     public @Nullable UserName permissionHolder() {
-        return login != null && login.hasInternalRights() ? login.user() : null;
+        return login != null && login.hasInternalPermissions() ? login.user() : null;
     }
 
-    public String part(String variable) {
-        return Objects.requireNonNull(parts.get(variable), () -> "the route has no {" + variable + "}");
+    public String pathParam(String variable) {
+        return Objects.requireNonNull(pathParams.get(variable), () -> "the route has no {" + variable + "}");
     }
 
     /** The vhost in the path. An invalid name is answered like an unknown one. */
     public VhostName vhost() {
         try {
-            return new VhostName(part("vhost"));
+            return new VhostName(pathParam("vhost"));
         } catch (IllegalArgumentException e) {
             throw ControlApiException.notFound();
         }
@@ -73,10 +73,10 @@ public record ControlRequest(
     }
 
     /** A member of the body. The request is refused when it is missing. */
-    public JsonNode required(String member) {
-        JsonNode value = json().path(member);
+    public JsonNode requiredField(String field) {
+        JsonNode value = json().path(field);
         if (value.isMissingNode()) {
-            throw ControlApiException.badRequest("[{key_missing," + member + "}]");
+            throw ControlApiException.badRequest("[{key_missing," + field + "}]");
         }
         return value;
     }

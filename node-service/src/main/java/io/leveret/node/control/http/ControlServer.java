@@ -15,9 +15,9 @@ import org.springframework.boot.web.server.WebServerException;
 /** The HTTP server on the control port: the control API, and the probes for balancers and orchestrators. */
 public final class ControlServer implements AutoCloseable {
     /** These come out of the file descriptors that the AMQP server leaves free. */
-    private static final int SOCKETS_MAX = 400;
+    private static final int MAX_SOCKETS = 400;
 
-    private static final int HEADER_BYTES_MAX = AuthenticatedUser.External.TICKET_MAX + (8 << 10);
+    private static final int MAX_HEADER_BYTES = AuthenticatedUser.External.TICKET_MAX + (8 << 10);
 
     private final WebServer server;
 
@@ -25,10 +25,10 @@ public final class ControlServer implements AutoCloseable {
      * Opens the port.
      *
      * @param api see {@code ControlApi.servlet}
-     * @param isReady whether clients can be served; any thread
+     * @param readinessCheck whether clients can be served; any thread
      * @throws ListenException when the port is taken
      */
-    public ControlServer(InetSocketAddress address, HttpServlet api, BooleanSupplier isReady) {
+    public ControlServer(InetSocketAddress address, HttpServlet api, BooleanSupplier readinessCheck) {
         if (address.isUnresolved()) {
             throw new IllegalArgumentException("cannot resolve host " + address.getHostString());
         }
@@ -41,12 +41,12 @@ public final class ControlServer implements AutoCloseable {
             connector.setEncodedReverseSolidusHandling(EncodedSolidusHandling.PASS_THROUGH.getValue());
             AbstractProtocol<?> protocol = (AbstractProtocol<?>) connector.getProtocolHandler();
             protocol.setMinSpareThreads(1);
-            protocol.setMaxConnections(SOCKETS_MAX);
-            connector.setProperty("maxHttpRequestHeaderSize", String.valueOf(HEADER_BYTES_MAX));
+            protocol.setMaxConnections(MAX_SOCKETS);
+            connector.setProperty("maxHttpRequestHeaderSize", String.valueOf(MAX_HEADER_BYTES));
         });
         server = factory.getWebServer(context -> {
             context.addServlet("control", api).addMapping("/control/*");
-            context.addServlet("probes", new ProbeServlet(isReady)).addMapping("/");
+            context.addServlet("probes", new ProbeServlet(readinessCheck)).addMapping("/");
         });
         try {
             server.start();

@@ -34,52 +34,53 @@ public final class ControlServlet extends HttpServlet {
     private static final long serialVersionUID = 1;
     private static final Logger LOG = LoggerFactory.getLogger(ControlServlet.class);
     /** The definitions of a large cluster take a few megabytes. */
-    private static final int BODY_BYTES_MAX = 64 << 20;
+    private static final int MAX_BODY_BYTES = 64 << 20;
 
     /** Logins and questions are answered also while a large import has all memory for bodies. */
     private static final int SMALL_BODY_BYTES = 4 << 10;
 
-    private static final int UNSIGNED = 401;
+    private static final int UNAUTHORIZED = 401;
     /** Clients of an earlier version send no digest of the body, which must be read to check the signature. */
-    private static final int UNSIGNED_BYTES_MAX = 64 << 10;
+    private static final int MAX_UNVERIFIED_BYTES = 64 << 10;
 
     private final transient RequestGuard guard;
     private final transient Tickets tickets;
     private final transient Routes routes;
-    private final transient Supplier<MessagePool> memory;
+    private final transient Supplier<MessagePool> poolSupplier;
 
-    public ControlServlet(RequestGuard guard, Tickets tickets, Routes routes, Supplier<MessagePool> memory) {
+    public ControlServlet(RequestGuard guard, Tickets tickets, Routes routes, Supplier<MessagePool> poolSupplier) {
         this.guard = guard;
         this.tickets = tickets;
         this.routes = routes;
-        this.memory = memory;
+        this.poolSupplier = poolSupplier;
     }
 
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        response.setHeader(Receivers.HEADER, guard.receiver());
+        response.setHeader(Receivers.HEADER, guard.receiverId());
         response.setIntHeader(ControlVersion.HEADER, ControlVersion.CURRENT);
-        try (MessagePool.Share share = memory.get().share(MessagePool.Use.REQUESTS)) {
-            write(answered(request, new RequestMemory(share)), response);
+        try (MessagePool.Share share = poolSupplier.get().share(MessagePool.Use.REQUESTS)) {
+            write(handleAndMapErrors(request, new RequestMemory(share)), response);
         }
     }
 
     @SuppressWarnings("IllegalCatch") // an executor edge: a fault of ours answers 500 and harms no other request
-    private HandlerResponse answered(HttpServletRequest request, RequestMemory share) throws IOException {
+    private HandlerResponse handleAndMapErrors(HttpServletRequest request, RequestMemory requestMemory)
+            throws IOException {
         try {
-            return answer(request, share);
+            return dispatch(request, requestMemory);
         } catch (ControlApiException e) {
-            if (e.status() != UNSIGNED) { // a client that still sends would not see the answer
+            if (e.status() != UNAUTHORIZED) { // a client that still sends would not see the answer
                 request.getInputStream().transferTo(OutputStream.nullOutputStream());
             }
             return new HandlerResponse(
                     e.status(),
                     e.body(),
                     e.status() == Receivers.MISDIRECTED
-                            ? guard.introduction(header(request, ControlSignature.NONCE_HEADER))
+                            ? guard.voucherHeaders(header(request, ControlSignature.NONCE_HEADER))
                             : Map.of());
         } catch (RuntimeException e) {
-            ControlApiException refusal = ControlApiException.in(e);
+            ControlApiException refusal = ControlApiException.fromException(e);
             if (refusal != null) {
                 LOG.debug("refused {} {}", request.getMethod(), request.getRequestURI(), e);
                 return new HandlerResponse(refusal.status(), refusal.body(), Map.of());
@@ -89,13 +90,14 @@ public final class ControlServlet extends HttpServlet {
         }
     }
 
-    private HandlerResponse answer(HttpServletRequest request, RequestMemory share) throws IOException {
+    private HandlerResponse dispatch(HttpServletRequest request, RequestMemory requestMemory) throws IOException {
         String query = request.getQueryString();
         String target = request.getRequestURI() + (query == null ? "" : "?" + query);
         String user = header(request, ControlSignature.USER_HEADER);
-        String given = header(request, ControlSignature.BODY_HEADER);
-        byte[] unsigned = given.isEmpty() ? request.getInputStream().readNBytes(UNSIGNED_BYTES_MAX) : new byte[0];
-        String digest = given.isEmpty() ? ControlSignature.digest(unsigned) : given;
+        String digestHeader = header(request, ControlSignature.BODY_HEADER);
+        byte[] unverifiedBody =
+                digestHeader.isEmpty() ? request.getInputStream().readNBytes(MAX_UNVERIFIED_BYTES) : new byte[0];
+        String digest = digestHeader.isEmpty() ? ControlSignature.digest(unverifiedBody) : digestHeader;
         guard.check(
                 new ControlSignature.Request(
                         request.getMethod(),
@@ -111,28 +113,36 @@ public final class ControlServlet extends HttpServlet {
                     "the caller has version " + version + " of the control API, and this node has "
                             + ControlVersion.CURRENT + ". Use programs that are at most one release apart");
         }
-        byte[] body = given.isEmpty() ? unsigned : body(request, digest, share);
+        byte[] body = digestHeader.isEmpty() ? unverifiedBody : readBody(request, digest, requestMemory);
         List<String> path = segments(request.getRequestURI());
         Routes.Match match = routes.find(request.getMethod(), path);
         BodyLimits.check(body, path.get(0).equals("definitions"), HeapBudget.heapBytes());
-        ControlRequest signed = new ControlRequest(
-                request.getMethod(), match.parts(), query(query), headers(request), body, login(user), share);
-        return match.handler().handle(signed);
+        ControlRequest controlRequest = new ControlRequest(
+                request.getMethod(),
+                match.pathParams(),
+                parseQuery(query),
+                headers(request),
+                body,
+                login(user),
+                requestMemory);
+        return match.handler().handle(controlRequest);
     }
 
     /** Reads the body, for which the signature holds if it has this digest. */
-    private static byte[] body(HttpServletRequest request, String digest, RequestMemory share) throws IOException {
+    private static byte[] readBody(HttpServletRequest request, String digest, RequestMemory requestMemory)
+            throws IOException {
         long length = Math.max(0, request.getContentLengthLong());
-        if (length > BODY_BYTES_MAX) {
+        if (length > MAX_BODY_BYTES) {
             throw new ControlApiException(
-                    413, "too_large", "the request body exceeds the limit of " + BODY_BYTES_MAX + " bytes");
+                    413, "too_large", "the request body exceeds the limit of " + MAX_BODY_BYTES + " bytes");
         }
-        if (length > SMALL_BODY_BYTES && !share.take(length)) {
+        if (length > SMALL_BODY_BYTES && !requestMemory.tryReserve(length)) {
             throw ControlApiException.unavailable("too many large requests are in progress");
         }
         byte[] body = request.getInputStream().readNBytes((int) length);
         if (!ControlSignature.digest(body).equals(digest)) {
-            throw RequestGuard.refused("the request body does not match its signature, or Content-Length is missing");
+            throw RequestGuard.unauthorized(
+                    "the request body does not match its signature, or Content-Length is missing");
         }
         return body;
     }
@@ -151,7 +161,7 @@ public final class ControlServlet extends HttpServlet {
     }
 
     private @Nullable Login login(String header) {
-        return header.isEmpty() ? null : tickets.login(decoded(header));
+        return header.isEmpty() ? null : tickets.decodeCaller(percentDecode(header));
     }
 
     /** The segments after {@code /control}, decoded once. */
@@ -159,25 +169,26 @@ public final class ControlServlet extends HttpServlet {
         List<String> segments = new ArrayList<>();
         String[] raw = uri.split("/", -1);
         for (int i = 2; i < raw.length; i++) {
-            segments.add(decoded(raw[i]));
+            segments.add(percentDecode(raw[i]));
         }
         return segments;
     }
 
-    private static Map<String, String> query(@Nullable String query) {
+    private static Map<String, String> parseQuery(@Nullable String query) {
         Map<String, String> values = new LinkedHashMap<>();
         if (query != null) {
             for (String pair : query.split("&")) {
-                int equals = pair.indexOf('=');
-                String name = equals < 0 ? pair : pair.substring(0, equals);
+                int separatorIndex = pair.indexOf('=');
+                String name = separatorIndex < 0 ? pair : pair.substring(0, separatorIndex);
                 values.put(
-                        decoded(name).toLowerCase(Locale.ROOT), equals < 0 ? "" : decoded(pair.substring(equals + 1)));
+                        percentDecode(name).toLowerCase(Locale.ROOT),
+                        separatorIndex < 0 ? "" : percentDecode(pair.substring(separatorIndex + 1)));
             }
         }
         return values;
     }
 
-    private static String decoded(String text) {
+    private static String percentDecode(String text) {
         try {
             // In a path a plus sign has no special meaning.
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
@@ -186,12 +197,12 @@ public final class ControlServlet extends HttpServlet {
         }
     }
 
-    private static void write(HandlerResponse answer, HttpServletResponse response) throws IOException {
-        response.setStatus(answer.status());
-        answer.headers().forEach(response::setHeader);
-        if (answer.body() != null) {
+    private static void write(HandlerResponse result, HttpServletResponse response) throws IOException {
+        response.setStatus(result.status());
+        result.headers().forEach(response::setHeader);
+        if (result.body() != null) {
             response.setContentType("application/json");
-            Json.write(answer.body(), response.getOutputStream());
+            Json.write(result.body(), response.getOutputStream());
         }
     }
 }

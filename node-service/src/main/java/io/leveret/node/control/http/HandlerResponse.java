@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
  */
 public record HandlerResponse(int status, @Nullable Object body, Map<String, String> headers) {
     private static final HandlerResponse CREATED = new HandlerResponse(201, null, Map.of());
-    private static final HandlerResponse DONE = new HandlerResponse(204, null, Map.of());
+    private static final HandlerResponse NO_CONTENT = new HandlerResponse(204, null, Map.of());
 
-    public static HandlerResponse of(Object body) {
+    public static HandlerResponse ok(Object body) {
         return new HandlerResponse(200, body, Map.of());
     }
 
     /** The answer after a successful change or deletion. */
-    public static HandlerResponse done() {
-        return DONE;
+    public static HandlerResponse noContent() {
+        return NO_CONTENT;
     }
 
-    public static HandlerResponse createdOrDone(boolean isCreated) {
-        return isCreated ? CREATED : DONE;
+    public static HandlerResponse createdOrNoContent(boolean isCreated) {
+        return isCreated ? CREATED : NO_CONTENT;
     }
 }

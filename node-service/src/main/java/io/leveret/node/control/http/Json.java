@@ -56,20 +56,20 @@ public final class Json {
             MAPPER.writeValue(out, body);
         } catch (JacksonException e) {
             for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
-                if (cause instanceof IOException ofSocket) {
-                    throw ofSocket;
+                if (cause instanceof IOException ioException) {
+                    throw ioException;
                 }
             }
             throw e;
         }
     }
 
-    public static byte[] bytes(Object body) {
+    public static byte[] toBytes(Object body) {
         return MAPPER.writeValueAsBytes(body);
     }
 
     /** The value in the types of definitions: String, Long, Double, Boolean, List, Map. */
-    public static @Nullable Object value(JsonNode json) {
+    public static @Nullable Object toValue(JsonNode json) {
         if (json.isString()) {
             return json.stringValue();
         }
@@ -84,23 +84,23 @@ public final class Json {
         }
         if (json.isArray()) {
             List<@Nullable Object> list = new ArrayList<>();
-            json.forEach(element -> list.add(value(element)));
+            json.forEach(element -> list.add(toValue(element)));
             return Collections.unmodifiableList(list);
         }
-        return json.isObject() ? object(json) : null;
+        return json.isObject() ? toMap(json) : null;
     }
 
     /** The members of an object, in their order; empty when the value is not an object. */
     @SuppressWarnings("NullAway")
     public // a JSON null is a valid value here, and validators refuse it where necessary
-    static Map<String, Object> object(JsonNode json) {
+    static Map<String, Object> toMap(JsonNode json) {
         Map<String, Object> map = new LinkedHashMap<>();
-        json.properties().forEach(entry -> map.put(entry.getKey(), value(entry.getValue())));
+        json.properties().forEach(entry -> map.put(entry.getKey(), toValue(entry.getValue())));
         return Collections.unmodifiableMap(map);
     }
 
     /** A binary value of a field table, as RabbitMQ shows it. */
-    public static String text(byte[] bytes) {
+    public static String formatBinary(byte[] bytes) {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
@@ -114,7 +114,7 @@ public final class Json {
     private static final class ByteArraySerializer extends ValueSerializer<byte[]> {
         @Override
         public void serialize(byte[] value, JsonGenerator out, SerializationContext context) {
-            out.writeString(text(value));
+            out.writeString(formatBinary(value));
         }
     }
 }

@@ -20,19 +20,20 @@ import java.util.concurrent.CompletionStage;
 
 /** Sends requests to the control APIs of the other nodes. Any thread. */
 public final class PeerControlClient {
-    private static final Duration CONNECT = Duration.ofSeconds(2);
-    private static final Duration ANSWER = Duration.ofSeconds(15);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
     /** The timeline has a forwarded request from the node that got it first. */
-    private static final Map<String, String> FROM_NODE = Map.of(TimelineEntry.VIA_HEADER, TimelineEntry.Author.NODE);
+    private static final Map<String, String> VIA_NODE_HEADER =
+            Map.of(TimelineEntry.VIA_HEADER, TimelineEntry.Author.NODE);
 
     private final SignedClient client;
     private final Duration timeout;
-    private final HttpTransport transport = new HttpTransport(CONNECT);
+    private final HttpTransport transport = new HttpTransport(CONNECT_TIMEOUT);
 
     public PeerControlClient(
             ControlSignature signature, NodeClock clock, Randomness randomness, boolean isTlsRequired) {
-        this(signature, clock, randomness, isTlsRequired, ANSWER);
+        this(signature, clock, randomness, isTlsRequired, RESPONSE_TIMEOUT);
     }
 
     PeerControlClient(
@@ -49,7 +50,7 @@ public final class PeerControlClient {
     public record PeerControlResponse(int status, byte[] body, boolean isTls) {}
 
     /** @param path the encoded path after {@code /control}, with its query */
-    public CompletionStage<PeerControlResponse> ask(
+    public CompletionStage<PeerControlResponse> request(
             ClusterImage image, NodeName node, String method, String path, byte[] body) {
         MemberAddress address = image.addresses().get(node);
         if (address == null) {
@@ -60,7 +61,7 @@ public final class PeerControlClient {
     }
 
     /** @param address as host:port */
-    public CompletionStage<PeerControlResponse> ask(String address, String method, String path, byte[] body) {
+    public CompletionStage<PeerControlResponse> request(String address, String method, String path, byte[] body) {
         return send(address, address, method, path, body);
     }
 
@@ -68,21 +69,22 @@ public final class PeerControlClient {
             String target, String address, String method, String path, byte[] body) {
         return client.sendAsync(
                         ControlRequest.of(address, method, "/control" + path, body, timeout)
-                                .withHeaders(FROM_NODE),
+                                .withHeaders(VIA_NODE_HEADER),
                         transport)
                 .thenApply(response -> new PeerControlResponse(
                         response.status(),
                         response.body(),
                         "https".equals(response.uri().getScheme())))
-                .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(named(target, Causes.unwrap(thrown))));
+                .exceptionallyCompose(
+                        thrown -> CompletableFuture.failedFuture(withTarget(target, Causes.unwrap(thrown))));
     }
 
     /** Adds the target to a network failure. A {@link ConnectException} stays one, because it proves that nothing was sent. */
-    private Throwable named(String target, Throwable cause) {
+    private Throwable withTarget(String target, Throwable cause) {
         if (!(cause instanceof IOException)) {
             return cause;
         }
-        String text = Causes.requestFailed(target, timeout, cause);
-        return cause instanceof ConnectException ? new ConnectException(text) : new IOException(text);
+        String message = Causes.requestFailed(target, timeout, cause);
+        return cause instanceof ConnectException ? new ConnectException(message) : new IOException(message);
     }
 }

@@ -10,22 +10,23 @@ import java.util.function.BooleanSupplier;
 final class ProbeServlet extends HttpServlet {
     private static final long serialVersionUID = 1;
 
-    private final transient BooleanSupplier isReady;
+    private final transient BooleanSupplier readinessCheck;
 
-    ProbeServlet(BooleanSupplier isReady) {
-        this.isReady = isReady;
+    ProbeServlet(BooleanSupplier readinessCheck) {
+        this.readinessCheck = readinessCheck;
     }
 
     @Override
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
         switch (request.getRequestURI()) {
-            case "/actuator/health/liveness" -> answer(true, response);
-            case "/actuator/health", "/actuator/health/readiness" -> answer(isReady.getAsBoolean(), response);
+            case "/actuator/health/liveness" -> writeStatus(true, response);
+            case "/actuator/health", "/actuator/health/readiness" ->
+                writeStatus(readinessCheck.getAsBoolean(), response);
             default -> response.setStatus(HttpServletResponse.SC_NOT_FOUND);
         }
     }
 
-    private static void answer(boolean isUp, HttpServletResponse response) throws IOException {
+    private static void writeStatus(boolean isUp, HttpServletResponse response) throws IOException {
         response.setStatus(isUp ? HttpServletResponse.SC_OK : HttpServletResponse.SC_SERVICE_UNAVAILABLE);
         response.setContentType("application/json");
         response.getOutputStream().print(isUp ? "{\"status\":\"UP\"}" : "{\"status\":\"OUT_OF_SERVICE\"}");

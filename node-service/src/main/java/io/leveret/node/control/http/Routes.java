@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The handlers by method and path. Built once, then read by any thread. */
 public final class Routes {
 
-    private final List<Route> all = new ArrayList<>();
+    private final List<Route> routes = new ArrayList<>();
 
     /** Answers a request. It may block, because it does not run on an event loop. */
     @FunctionalInterface
@@ -19,7 +19,7 @@ public final class Routes {
     }
 
     /** The handler for a path, with the values of the path's variables. */
-    public record Match(Handler handler, Map<String, String> parts) {}
+    public record Match(Handler handler, Map<String, String> pathParams) {}
 
     /** A row of the table. */
     private record Route(String method, List<String> pattern, Handler handler) {
@@ -28,26 +28,26 @@ public final class Routes {
         }
 
         @Nullable
-        Map<String, String> parts(List<String> path) {
+        Map<String, String> matchPath(List<String> path) {
             if (path.size() != pattern.size()) {
                 return null;
             }
-            Map<String, String> parts = new HashMap<>();
+            Map<String, String> pathParams = new HashMap<>();
             for (int i = 0; i < path.size(); i++) {
                 String segment = pattern.get(i);
                 if (segment.startsWith("{")) {
-                    parts.put(segment.substring(1, segment.length() - 1), path.get(i));
+                    pathParams.put(segment.substring(1, segment.length() - 1), path.get(i));
                 } else if (!segment.equals(path.get(i))) {
                     return null;
                 }
             }
-            return parts;
+            return pathParams;
         }
     }
 
     /** @param path such as {@code queues/{vhost}/{queue}}; if two paths match, the one that was added first is used */
     public Routes add(String method, String path, Handler handler) {
-        all.add(new Route(method, List.of(path.split("/")), handler));
+        routes.add(new Route(method, List.of(path.split("/")), handler));
         return this;
     }
 
@@ -62,16 +62,16 @@ public final class Routes {
     }
 
     /** The same routes, each with the handler that the function makes of its {@linkplain #names name} and its handler. */
-    public Routes wrapped(BiFunction<String, Handler, Handler> wrapper) {
+    public Routes wrapHandlers(BiFunction<String, Handler, Handler> wrapper) {
         Routes wrapped = new Routes();
-        all.forEach(each ->
-                wrapped.all.add(new Route(each.method(), each.pattern(), wrapper.apply(each.name(), each.handler()))));
+        routes.forEach(route -> wrapped.routes.add(
+                new Route(route.method(), route.pattern(), wrapper.apply(route.name(), route.handler()))));
         return wrapped;
     }
 
     /** The method and path of every route, such as {@code PUT queues/{vhost}/{queue}}. */
     public List<String> names() {
-        return all.stream().map(Route::name).toList();
+        return routes.stream().map(Route::name).toList();
     }
 
     /**
@@ -81,15 +81,15 @@ public final class Routes {
      * @throws ControlApiException when the path does not exist, or not for this method
      */
     public Match find(String method, List<String> path) {
-        boolean isThere = false;
-        for (Route route : all) {
-            Map<String, String> parts = route.parts(path);
-            if (parts != null && route.method().equals(method)) {
-                return new Match(route.handler(), parts);
+        boolean pathExists = false;
+        for (Route route : routes) {
+            Map<String, String> pathParams = route.matchPath(path);
+            if (pathParams != null && route.method().equals(method)) {
+                return new Match(route.handler(), pathParams);
             }
-            isThere |= parts != null;
+            pathExists |= pathParams != null;
         }
-        throw isThere
+        throw pathExists
                 ? new ControlApiException(405, "method_not_allowed", "Method Not Allowed")
                 : ControlApiException.notFound();
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * which is encrypted with the cluster's secret. It is longer than any name, so no release takes it for one. Any thread.
  */
 public final class Tickets {
-    private static final String MAC = "HmacSHA256";
+    private static final String MAC_ALGORITHM = "HmacSHA256";
     private static final int SALT_BYTES = 24;
     private static final int TAG_BITS = 128;
     /** Shorter content is padded, which also hides the length of a password. */
@@ -50,26 +50,26 @@ public final class Tickets {
             @Nullable String password) {}
 
     public Tickets(String secret, Randomness randomness) {
-        this.secret = new SecretKeySpec(secret.strip().getBytes(StandardCharsets.UTF_8), MAC);
+        this.secret = new SecretKeySpec(secret.strip().getBytes(StandardCharsets.UTF_8), MAC_ALGORITHM);
         this.randomness = randomness;
     }
 
     /** The text that stands for the login in a request to another node. */
-    public String caller(Login login) {
-        return login.isInternal() ? login.user().value() : seal(new Ticket(login, null));
+    public String encodeCaller(Login login) {
+        return login.isInternal() ? login.user().value() : encrypt(new Ticket(login, null));
     }
 
     /** Reads a name or a ticket. */
-    public Login login(String caller) {
+    public Login decodeCaller(String caller) {
         return ShortString.fits(caller)
                 ? new Login(new UserName(caller))
-                : open(caller).login();
+                : decrypt(caller).login();
     }
 
-    public String seal(Ticket ticket) {
+    public String encrypt(Ticket ticket) {
         Login login = ticket.login();
         Account account = login.account();
-        byte[] json = Json.bytes(new Content(
+        byte[] json = Json.toBytes(new Content(
                 login.link().toString(),
                 account.name().value(),
                 account.tags(),
@@ -81,30 +81,30 @@ public final class Tickets {
         Arrays.fill(padded, json.length, padded.length, (byte) ' ');
         byte[] salt = new byte[SALT_BYTES];
         randomness.fill(salt);
-        byte[] sealed = Arrays.copyOf(salt, SALT_BYTES + padded.length + TAG_BITS / Byte.SIZE);
+        byte[] encrypted = Arrays.copyOf(salt, SALT_BYTES + padded.length + TAG_BITS / Byte.SIZE);
         try {
-            cipher(Cipher.ENCRYPT_MODE, salt).doFinal(padded, 0, padded.length, sealed, SALT_BYTES);
+            cipher(Cipher.ENCRYPT_MODE, salt).doFinal(padded, 0, padded.length, encrypted, SALT_BYTES);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java platform has AES-GCM", e);
         }
-        String text = Base64.getUrlEncoder().withoutPadding().encodeToString(sealed);
-        if (text.length() > AuthenticatedUser.External.TICKET_MAX) {
-            throw ControlApiException.badRequest("the scopes of user '" + login.user() + "' take " + text.length()
+        String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(encrypted);
+        if (encoded.length() > AuthenticatedUser.External.TICKET_MAX) {
+            throw ControlApiException.badRequest("the scopes of user '" + login.user() + "' take " + encoded.length()
                     + " characters, and the HTTP API allows " + AuthenticatedUser.External.TICKET_MAX
                     + ". Use fewer scopes, with wildcards");
         }
-        return text;
+        return encoded;
     }
 
     /** Refuses the request if the ticket is not of this cluster. */
-    public Ticket open(String text) {
+    public Ticket decrypt(String encoded) {
         try {
-            byte[] sealed = Base64.getUrlDecoder().decode(text);
-            if (sealed.length < SALT_BYTES + BLOCK_BYTES) {
+            byte[] encrypted = Base64.getUrlDecoder().decode(encoded);
+            if (encrypted.length < SALT_BYTES + BLOCK_BYTES) {
                 throw ControlApiException.loginFailed();
             }
-            byte[] json = cipher(Cipher.DECRYPT_MODE, Arrays.copyOf(sealed, SALT_BYTES))
-                    .doFinal(sealed, SALT_BYTES, sealed.length - SALT_BYTES);
+            byte[] json = cipher(Cipher.DECRYPT_MODE, Arrays.copyOf(encrypted, SALT_BYTES))
+                    .doFinal(encrypted, SALT_BYTES, encrypted.length - SALT_BYTES);
             Content content = Json.convert(Json.parse(json), Content.class);
             Account account = new Account(new UserName(content.name), content.tags, content.expiry, content.state);
             return new Ticket(new Login(ChainLink.parse(content.link), account, content.peer), content.password);
@@ -115,7 +115,7 @@ public final class Tickets {
 
     /** Each ticket has a key of its own, so a constant IV is safe for any number of them. */
     private Cipher cipher(int mode, byte[] salt) throws GeneralSecurityException {
-        Mac mac = Mac.getInstance(MAC);
+        Mac mac = Mac.getInstance(MAC_ALGORITHM);
         mac.init(secret);
         mac.update("leveret-ticket-1\n".getBytes(StandardCharsets.US_ASCII));
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");

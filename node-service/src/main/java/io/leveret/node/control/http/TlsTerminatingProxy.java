@@ -27,27 +27,27 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets the control port speak TLS and plain HTTP, because balancers' probes and the last release know only the latter.
  * Tomcat speaks one of them on a port, so this terminates TLS and relays to a {@link ControlServer} on loopback, which also
- * ends idle connections. It has an event loop of its own. Bound: {@link #SOCKETS_MAX} connections, each with one write buffer.
+ * ends idle connections. It has an event loop of its own. Bound: {@link #MAX_SOCKETS} connections, each with one write buffer.
  */
 public final class TlsTerminatingProxy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TlsTerminatingProxy.class);
     /** Each takes three file descriptors. */
-    private static final int SOCKETS_MAX = 250;
+    private static final int MAX_SOCKETS = 250;
 
-    private static final int HANDSHAKE_RECORD = 22;
+    private static final int TLS_HANDSHAKE_RECORD_TYPE = 22;
 
-    private final InetSocketAddress server;
+    private final InetSocketAddress backendAddress;
     private final TlsMaterial tls;
     private final EventLoops loop;
-    private int sockets;
+    private int connectionCount;
 
     /** @throws IllegalStateException when the port is taken */
     public TlsTerminatingProxy(
-            InetSocketAddress address, InetSocketAddress server, TlsMaterial tls, FaultHandler faults) {
-        this.server = server;
+            InetSocketAddress address, InetSocketAddress backendAddress, TlsMaterial tls, FaultHandler faultHandler) {
+        this.backendAddress = backendAddress;
         this.tls = tls;
-        this.loop = new EventLoops(1, faults);
-        ChannelFuture bound = new ServerBootstrap()
+        this.loop = new EventLoops(1, faultHandler);
+        ChannelFuture bindFuture = new ServerBootstrap()
                 .group(loop.group())
                 .channel(EventLoops.serverChannelType())
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -55,29 +55,29 @@ public final class TlsTerminatingProxy implements AutoCloseable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel client) {
-                        accepted(client);
+                        onAccepted(client);
                     }
                 })
                 .bind(address)
                 .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
+        if (!bindFuture.isSuccess()) {
             loop.close();
-            throw new ListenException("control", address, bound.cause());
+            throw new ListenException("control", address, bindFuture.cause());
         }
     }
 
-    private void accepted(Channel client) {
+    private void onAccepted(Channel client) {
         Channel listener = client.parent();
         // Further clients wait in the kernel.
-        listener.config().setAutoRead(++sockets < SOCKETS_MAX);
-        client.closeFuture().addListener(closed -> listener.config().setAutoRead(--sockets < SOCKETS_MAX));
-        ChannelFuture inner = new Bootstrap()
+        listener.config().setAutoRead(++connectionCount < MAX_SOCKETS);
+        client.closeFuture().addListener(closed -> listener.config().setAutoRead(--connectionCount < MAX_SOCKETS));
+        ChannelFuture backendConnect = new Bootstrap()
                 .group(client.eventLoop())
                 .channel(EventLoops.clientChannelType())
                 .handler(new Relay(client))
-                .connect(server);
-        client.pipeline().addLast(new TlsDetector(), new Relay(inner.channel()));
-        inner.addListener(connected -> {
+                .connect(backendAddress);
+        client.pipeline().addLast(new TlsDetector(), new Relay(backendConnect.channel()));
+        backendConnect.addListener(connected -> {
             if (connected.isSuccess()) {
                 client.config().setAutoRead(true);
             } else {
@@ -89,7 +89,7 @@ public final class TlsTerminatingProxy implements AutoCloseable {
     private final class TlsDetector extends ByteToMessageDecoder {
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-            if (in.getByte(in.readerIndex()) == HANDSHAKE_RECORD) {
+            if (in.getByte(in.readerIndex()) == TLS_HANDSHAKE_RECORD_TYPE) {
                 SSLEngine engine = tls.context().createSSLEngine();
                 engine.setUseClientMode(false);
                 TlsProtocols.restrict(engine);
@@ -102,25 +102,25 @@ public final class TlsTerminatingProxy implements AutoCloseable {
 
     /** Passes what one socket reads to the other, no faster than that takes it. */
     private static final class Relay extends ChannelInboundHandlerAdapter {
-        private final Channel other;
+        private final Channel peer;
 
-        Relay(Channel other) {
-            this.other = other;
+        Relay(Channel peer) {
+            this.peer = peer;
         }
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-            other.writeAndFlush(bytes);
+            peer.writeAndFlush(bytes);
         }
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) {
-            other.config().setAutoRead(context.channel().isWritable());
+            peer.config().setAutoRead(context.channel().isWritable());
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            peer.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
 
         @Override

@@ -25,44 +25,44 @@ final class LocalBacklogScanner {
     private LocalBacklogScanner() {}
 
     /** @throws MigrationException if a node does not answer, because it may have clients */
-    static MigrationBacklog find(ClusterView cluster) throws MigrationException {
+    static MigrationBacklog scan(ClusterView cluster) throws MigrationException {
         ClusterImage image = cluster.image();
         List<NodeReport> reports = cluster.reports(Set.of(Part.QUEUES, Part.CONNECTIONS), ClusterView.Selection.ALL);
-        List<String> silent = image.nodes().values().stream()
+        List<String> unresponsiveNodes = image.nodes().values().stream()
                 .filter(ClusterNode::isLive)
                 .map(node -> node.name().value())
                 .filter(name ->
                         reports.stream().noneMatch(report -> report.node().equals(name)))
                 .toList();
-        if (!silent.isEmpty()) {
-            throw new MigrationException("request to " + String.join(", ", silent)
+        if (!unresponsiveNodes.isEmpty()) {
+            throw new MigrationException("request to " + String.join(", ", unresponsiveNodes)
                     + " failed or timed out. See 'leveretctl cluster_status'");
         }
-        Map<QueueName, QueueFigures> figures = new HashMap<>();
+        Map<QueueName, QueueFigures> statsByQueue = new HashMap<>();
         List<RemainingClient> clients = new ArrayList<>();
         for (NodeReport report : reports) {
             Objects.requireNonNull(report.queues())
-                    .forEach(each -> figures.put(QueueName.of(each.vhost(), each.name()), each.figures()));
-            Objects.requireNonNull(report.connections()).forEach(each -> clients.add(client(each)));
+                    .forEach(each -> statsByQueue.put(QueueName.of(each.vhost(), each.name()), each.figures()));
+            Objects.requireNonNull(report.connections()).forEach(connection -> clients.add(toClient(connection)));
         }
         List<QueueBacklog> queues = image.definitions().vhosts().keySet().stream()
                 .flatMap(vhost -> image.definitions().allQueues(vhost).values().stream())
-                .filter(each -> !each.isExclusive() && QueueKind.of(each.name()) != QueueKind.STANDBY)
-                .map(each -> left(each.name(), figures.get(each.name())))
+                .filter(queue -> !queue.isExclusive() && QueueKind.of(queue.name()) != QueueKind.STANDBY)
+                .map(queue -> toBacklog(queue.name(), statsByQueue.get(queue.name())))
                 .toList();
         return new MigrationBacklog(queues, clients);
     }
 
-    private static QueueBacklog left(QueueName queue, @Nullable QueueFigures figures) {
-        if (figures == null) {
+    private static QueueBacklog toBacklog(QueueName queue, @Nullable QueueFigures stats) {
+        if (stats == null) {
             return QueueBacklog.unknown(queue.vhost().value(), queue.value(), "its leader is down or did not respond");
         }
-        var rate = figures.messagesRate();
+        var rate = stats.messagesRate();
         return new QueueBacklog(
-                queue.vhost().value(), queue.value(), figures.messages(), rate == null ? 0 : rate.rate(), null);
+                queue.vhost().value(), queue.value(), stats.messages(), rate == null ? 0 : rate.rate(), null);
     }
 
-    private static RemainingClient client(ConnectionView connection) {
+    private static RemainingClient toClient(ConnectionView connection) {
         Map<String, Object> properties = connection.clientProperties();
         return new RemainingClient(
                 String.valueOf(properties.getOrDefault("connection_name", properties.getOrDefault("product", ""))),

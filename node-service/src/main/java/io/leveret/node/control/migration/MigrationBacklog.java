@@ -15,54 +15,58 @@ import org.jspecify.annotations.Nullable;
  * @param queues all its queues that do not end with their client
  */
 record MigrationBacklog(List<QueueBacklog> queues, List<RemainingClient> clients) {
-    private static final int NAMED_MAX = 5;
+    private static final int MAX_LISTED_QUEUES = 5;
 
     /**
      * @param messages null when unknown
      * @param perSecond how their number changes; 0 when unknown
-     * @param doubt why it is unknown
+     * @param unknownReason why it is unknown
      */
     record QueueBacklog(
             String vhost,
             String name,
             @Nullable Long messages,
             double perSecond,
-            @Nullable String doubt) {
-        static QueueBacklog unknown(String vhost, String name, @Nullable String doubt) {
-            return new QueueBacklog(vhost, name, null, 0, doubt);
+            @Nullable String unknownReason) {
+        static QueueBacklog unknown(String vhost, String name, @Nullable String unknownReason) {
+            return new QueueBacklog(vhost, name, null, 0, unknownReason);
         }
     }
 
     /** Why the cluster cannot be stopped yet; null if it can. */
-    static @Nullable String objection(List<MovingQueue> queues, int clients) {
-        List<String> parts = new ArrayList<>();
-        List<MovingQueue> filled = queues.stream()
-                .filter(each -> Objects.requireNonNullElse(each.left(), 0L) > 0)
+    static @Nullable String blockingReason(List<MovingQueue> queues, int clientCount) {
+        List<String> reasons = new ArrayList<>();
+        List<MovingQueue> nonEmptyQueues = queues.stream()
+                .filter(queue -> Objects.requireNonNullElse(queue.left(), 0L) > 0)
                 .toList();
-        if (!filled.isEmpty()) {
-            long messages = filled.stream()
-                    .mapToLong(each -> Objects.requireNonNull(each.left()))
+        if (!nonEmptyQueues.isEmpty()) {
+            long messages = nonEmptyQueues.stream()
+                    .mapToLong(queue -> Objects.requireNonNull(queue.left()))
                     .sum();
-            parts.add(messages + " messages are left, in " + named(filled, each -> String.valueOf(each.left())));
+            reasons.add(messages + " messages are left, in "
+                    + describeQueues(nonEmptyQueues, queue -> String.valueOf(queue.left())));
         }
-        List<MovingQueue> unknown =
-                queues.stream().filter(each -> each.left() == null).toList();
-        if (!unknown.isEmpty()) {
-            parts.add("the length is unknown for " + named(unknown, each -> String.valueOf(each.reason())));
+        List<MovingQueue> unknownQueues =
+                queues.stream().filter(queue -> queue.left() == null).toList();
+        if (!unknownQueues.isEmpty()) {
+            reasons.add("the length is unknown for "
+                    + describeQueues(unknownQueues, queue -> String.valueOf(queue.reason())));
         }
-        if (clients > 0) {
-            parts.add(clients + " clients are still connected"
-                    + (parts.isEmpty() ? ", which --ignore-clients accepts" : ""));
+        if (clientCount > 0) {
+            reasons.add(clientCount + " clients are still connected"
+                    + (reasons.isEmpty() ? ", which --ignore-clients accepts" : ""));
         }
-        return parts.isEmpty() ? null : String.join("; ", parts);
+        return reasons.isEmpty() ? null : String.join("; ", reasons);
     }
 
-    private static String named(List<MovingQueue> queues, Function<MovingQueue, String> detail) {
+    private static String describeQueues(List<MovingQueue> queues, Function<MovingQueue, String> detail) {
         return queues.stream()
-                        .limit(NAMED_MAX)
-                        .map(each ->
-                                "'" + each.name() + "' in vhost '" + each.vhost() + "' (" + detail.apply(each) + ")")
+                        .limit(MAX_LISTED_QUEUES)
+                        .map(queue ->
+                                "'" + queue.name() + "' in vhost '" + queue.vhost() + "' (" + detail.apply(queue) + ")")
                         .collect(Collectors.joining(", "))
-                + (queues.size() > NAMED_MAX ? " and " + (queues.size() - NAMED_MAX) + " more queues" : "");
+                + (queues.size() > MAX_LISTED_QUEUES
+                        ? " and " + (queues.size() - MAX_LISTED_QUEUES) + " more queues"
+                        : "");
     }
 }

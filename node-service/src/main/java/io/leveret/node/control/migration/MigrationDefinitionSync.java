@@ -24,50 +24,50 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Copies definitions that appear during a migration, in its direction. One node does it. One thread at a time; blocks. */
 public final class MigrationDefinitionSync {
-    private static final String DEFINITIONS = "/api/definitions";
-    private static final int FAULTS_MAX = 20;
+    private static final String DEFINITIONS_PATH = "/api/definitions";
+    private static final int MAX_ERRORS_PER_KIND = 20;
 
-    private final ControlContext scope;
-    private DefinitionChangeFilter later = new DefinitionChangeFilter(List.of());
+    private final ControlContext context;
+    private DefinitionChangeFilter changeFilter = new DefinitionChangeFilter(List.of());
     /** Tells one migration, and each of its directions, from another. */
-    private List<Object> followed = List.of();
+    private List<Object> currentKey = List.of();
 
-    public MigrationDefinitionSync(ControlContext scope) {
-        this.scope = scope;
+    public MigrationDefinitionSync(ControlContext context) {
+        this.context = context;
     }
 
     /** @return what could not follow, one sentence each */
-    public List<String> follow() {
-        ClusterImage image = scope.store().cluster();
+    public List<String> sync() {
+        ClusterImage image = context.store().cluster();
         Migration migration = image.definitions().internal().migration();
         if (migration == null
                 || !isFirstNode(image)
                 || !MigrationResource.isAuthorAdministrator(migration, image.definitions())) {
-            followed = List.of();
-            later = new DefinitionChangeFilter(List.of());
+            currentKey = List.of();
+            changeFilter = new DefinitionChangeFilter(List.of());
             return List.of();
         }
-        List<Object> key = List.of(migration.startedAtMillis(), migration.isBack());
-        if (!key.equals(followed)) {
-            followed = key;
+        List<Object> key = List.of(migration.startedAtMillis(), migration.isReverse());
+        if (!key.equals(currentKey)) {
+            currentKey = key;
             // Users and policies of this cluster could open the old one up, or change its queues.
-            later = new DefinitionChangeFilter(
-                    migration.isBack() ? DefinitionChangeFilter.TOPOLOGY : DefinitionChangeFilter.ALL);
+            changeFilter = new DefinitionChangeFilter(
+                    migration.isReverse() ? DefinitionChangeFilter.TOPOLOGY_KINDS : DefinitionChangeFilter.ALL_KINDS);
         }
         String host = "the other cluster";
         try {
-            SourceClusterApi other = new SourceClusterApi(migration.source());
-            host = other.host();
-            return follow(migration, other);
+            SourceClusterApi remoteApi = new SourceClusterApi(migration.source());
+            host = remoteApi.host();
+            return sync(migration, remoteApi);
         } catch (MigrationException e) {
-            return failed(migration, host, String.valueOf(e.getMessage()));
+            return failureMessage(migration, host, String.valueOf(e.getMessage()));
         } catch (ControlApiException e) {
-            return failed(migration, host, e.reason());
+            return failureMessage(migration, host, e.reason());
         }
     }
 
-    private static List<String> failed(Migration migration, String host, String reason) {
-        return List.of("definition sync " + (migration.isBack() ? "to " : "from ") + host + " failed: " + reason);
+    private static List<String> failureMessage(Migration migration, String host, String reason) {
+        return List.of("definition sync " + (migration.isReverse() ? "to " : "from ") + host + " failed: " + reason);
     }
 
     private boolean isFirstNode(ClusterImage image) {
@@ -75,54 +75,56 @@ public final class MigrationDefinitionSync {
                 .filter(ClusterNode::canHoldQueues)
                 .map(ClusterNode::name)
                 .findFirst()
-                .equals(Optional.of(scope.store().localNode()));
+                .equals(Optional.of(context.store().localNode()));
     }
 
-    private List<String> follow(Migration migration, SourceClusterApi other) throws MigrationException {
-        JsonNode there = other.get(DEFINITIONS);
-        JsonNode here = Json.parse(DefinitionsExport.file(scope.store().image(), scope.version()));
-        JsonNode from = migration.isBack() ? here : there;
-        ObjectNode wanted = later.between(from, migration.isBack() ? there : here);
+    private List<String> sync(Migration migration, SourceClusterApi remoteApi) throws MigrationException {
+        JsonNode remoteDefinitions = remoteApi.get(DEFINITIONS_PATH);
+        JsonNode localDefinitions =
+                Json.parse(DefinitionsExport.toJson(context.store().image(), context.version()));
+        JsonNode sourceDefinitions = migration.isReverse() ? localDefinitions : remoteDefinitions;
+        ObjectNode toCopy = changeFilter.selectChanges(
+                sourceDefinitions, migration.isReverse() ? remoteDefinitions : localDefinitions);
         // The read may have taken long, and nothing may be added after the end.
-        Migration now = scope.store().image().internal().migration();
-        if (now == null || now.isBack() != migration.isBack()) {
+        Migration currentMigration = context.store().image().internal().migration();
+        if (currentMigration == null || currentMigration.isReverse() != migration.isReverse()) {
             return List.of();
         }
-        Map<JsonNode, String> leftOut = wanted.isEmpty()
+        Map<JsonNode, String> omitted = toCopy.isEmpty()
                 ? Map.of()
-                : migration.isBack()
-                        ? addThere(other, wanted)
-                        : DefinitionsImport.plan(scope, DefinitionsFile.of(wanted), null)
-                                .apply(Definitions.BY_ITSELF)
-                                .leftOut();
-        later.followed(from, leftOut.keySet());
-        return sentences(wanted, leftOut);
+                : migration.isReverse()
+                        ? importRemotely(remoteApi, toCopy)
+                        : DefinitionsImport.plan(context, DefinitionsFile.of(toCopy), null)
+                                .apply(Definitions.INTERNAL_AUTHOR)
+                                .omissionReasons();
+        changeFilter.completeRound(sourceDefinitions, omitted.keySet());
+        return describeOmitted(toCopy, omitted);
     }
 
     /** RabbitMQ ends an import at its first fault, so each object goes alone. */
-    private static Map<JsonNode, String> addThere(SourceClusterApi other, ObjectNode wanted) {
-        Map<JsonNode, String> leftOut = new IdentityHashMap<>();
-        for (String kind : DefinitionChangeFilter.TOPOLOGY) {
-            for (JsonNode each : wanted.path(kind)) {
+    private static Map<JsonNode, String> importRemotely(SourceClusterApi remoteApi, ObjectNode toCopy) {
+        Map<JsonNode, String> omitted = new IdentityHashMap<>();
+        for (String kind : DefinitionChangeFilter.TOPOLOGY_KINDS) {
+            for (JsonNode element : toCopy.path(kind)) {
                 try {
-                    other.send("POST", DEFINITIONS, Map.of(kind, List.of(each)));
+                    remoteApi.send("POST", DEFINITIONS_PATH, Map.of(kind, List.of(element)));
                 } catch (MigrationException e) {
-                    leftOut.put(each, String.valueOf(e.getMessage()));
+                    omitted.put(element, String.valueOf(e.getMessage()));
                 }
             }
         }
-        return leftOut;
+        return omitted;
     }
 
-    private static List<String> sentences(ObjectNode wanted, Map<JsonNode, String> leftOut) {
-        List<String> sentences = new ArrayList<>();
-        wanted.properties()
+    private static List<String> describeOmitted(ObjectNode toCopy, Map<JsonNode, String> omitted) {
+        List<String> messages = new ArrayList<>();
+        toCopy.properties()
                 .forEach(kind -> kind.getValue().values().stream()
-                        .filter(leftOut::containsKey)
-                        .limit(FAULTS_MAX)
-                        .forEach(each -> sentences.add(
-                                kind.getKey() + " '" + MigrationReview.name(kind.getKey(), each) + "' in vhost '"
-                                        + each.path("vhost").asString("") + "' cannot move: " + leftOut.get(each))));
-        return sentences;
+                        .filter(omitted::containsKey)
+                        .limit(MAX_ERRORS_PER_KIND)
+                        .forEach(element -> messages.add(kind.getKey() + " '"
+                                + MigrationReview.displayName(kind.getKey(), element) + "' in vhost '"
+                                + element.path("vhost").asString("") + "' cannot move: " + omitted.get(element))));
+        return messages;
     }
 }

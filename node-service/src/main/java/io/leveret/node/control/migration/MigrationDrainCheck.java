@@ -25,15 +25,15 @@ import org.slf4j.LoggerFactory;
  */
 final class MigrationDrainCheck {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationDrainCheck.class);
-    private static final String SUSPENSION = "node/migration/suspension";
-    private static final String FOLLOW = "node/migration/follow";
+    private static final String SUSPENSION_PATH = "node/migration/suspension";
+    private static final String SYNC_PATH = "node/migration/follow";
     /** The bridges start again by themselves if the node that asked has failed. */
-    private static final Duration SUSPENDED_MAX = Duration.ofMinutes(2);
+    private static final Duration MAX_SUSPENSION = Duration.ofMinutes(2);
 
-    private static final long CLOSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(12);
-    private static final long PAUSE_MILLIS = 100;
+    private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(12);
+    private static final long POLL_INTERVAL_MILLIS = 100;
     /** The other broker lists a closed connection for a moment. */
-    private static final int COUNTS_MAX = 4;
+    private static final int MAX_COUNT_ATTEMPTS = 4;
 
     private final ResourceContext resources;
     private final MigrationStatus status;
@@ -46,123 +46,127 @@ final class MigrationDrainCheck {
     }
 
     void addTo(Routes routes) {
-        routes.add("PUT", SUSPENSION, request -> suspend())
-                .add("DELETE", SUSPENSION, request -> resume())
-                .add("POST", FOLLOW, request -> follow());
+        routes.add("PUT", SUSPENSION_PATH, request -> suspend())
+                .add("DELETE", SUSPENSION_PATH, request -> resume())
+                .add("POST", SYNC_PATH, request -> syncDefinitions());
     }
 
-    private HandlerResponse follow() {
-        return HandlerResponse.of(resources.scope().bridges().migrationRounds().runNow());
+    private HandlerResponse syncDefinitions() {
+        return HandlerResponse.ok(resources.context().bridges().migrationSync().runNow());
     }
 
     private HandlerResponse suspend() {
-        resources.scope().bridges().suspendMigration(SUSPENDED_MAX);
-        long begin = clock.nanoTime();
+        resources.context().bridges().suspendMigration(MAX_SUSPENSION);
+        long startNanos = clock.nanoTime();
         do {
-            pause(PAUSE_MILLIS);
-            if (clock.nanoTime() - begin > CLOSED_NANOS_MAX) {
-                throw unfinished("the bridges on " + resources.scope().store().localNode() + " did not close in time");
+            sleep(POLL_INTERVAL_MILLIS);
+            if (clock.nanoTime() - startNanos > CLOSE_TIMEOUT_NANOS) {
+                throw notFinishedError(
+                        "the bridges on " + resources.context().store().localNode() + " did not close in time");
             }
-        } while (resources.scope().bridges().here().stream()
-                .anyMatch(each -> BridgeManager.isSuspendable(each.plan())));
-        return HandlerResponse.done();
+        } while (resources.context().bridges().localBridges().stream()
+                .anyMatch(bridge -> BridgeManager.isSuspendable(bridge.plan())));
+        return HandlerResponse.noContent();
     }
 
     private HandlerResponse resume() {
-        resources.scope().bridges().suspendMigration(Duration.ZERO);
-        return HandlerResponse.done();
+        resources.context().bridges().suspendMigration(Duration.ZERO);
+        return HandlerResponse.noContent();
     }
 
-    private static void pause(long millis) {
+    private static void sleep(long millis) {
         try {
-            Pause.millis(millis);
+            Pause.sleepMillis(millis);
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             throw ControlApiException.unavailable("this node is shutting down. Repeat the command on another one");
         }
     }
 
     /** Why the cluster that is left cannot be stopped; null if this view shows no reason. */
-    static @Nullable String objection(MigrationView view, boolean isIgnoringClients) {
+    static @Nullable String blockingReason(MigrationView view, boolean ignoreClients) {
         return view.error() != null
                 ? "whether anything is left is unknown: " + view.error()
-                : MigrationBacklog.objection(
-                        view.queues(), isIgnoringClients ? 0 : view.clients().size());
+                : MigrationBacklog.blockingReason(
+                        view.queues(), ignoreClients ? 0 : view.clients().size());
     }
 
     /**
      * Runs the end if nothing is left, and refuses otherwise.
      *
-     * @param end gets the last view
+     * @param finishAction gets the last view
      */
-    HandlerResponse whenEmpty(
-            Migration migration, boolean isIgnoringClients, Function<MigrationView, HandlerResponse> end) {
+    HandlerResponse finishIfEmpty(
+            Migration migration, boolean ignoreClients, Function<MigrationView, HandlerResponse> finishAction) {
         // While messages are left the bridges stay open, because a requeue counts against a delivery limit.
-        refuseFor(objection(status.view(migration, false), isIgnoringClients));
-        List<NodeName> others = resources.cluster().others();
-        follow();
-        others.forEach(each -> tell(each, "POST", FOLLOW));
-        long begin = clock.nanoTime();
+        rejectIfBlocked(blockingReason(status.view(migration, false), ignoreClients));
+        List<NodeName> otherNodes = resources.cluster().otherLiveNodes();
+        syncDefinitions();
+        otherNodes.forEach(node -> callNode(node, "POST", SYNC_PATH));
+        long startNanos = clock.nanoTime();
         try {
             suspend();
-            others.forEach(each -> tell(each, "PUT", SUSPENSION));
-            MigrationView view = emptyTwice(migration, isIgnoringClients);
-            if (clock.nanoTime() - begin > SUSPENDED_MAX.toNanos()) {
-                throw unfinished(
-                        "counting the remaining messages timed out after " + SUSPENDED_MAX.toSeconds() + " seconds");
+            otherNodes.forEach(node -> callNode(node, "PUT", SUSPENSION_PATH));
+            MigrationView view = confirmEmpty(migration, ignoreClients);
+            if (clock.nanoTime() - startNanos > MAX_SUSPENSION.toNanos()) {
+                throw notFinishedError(
+                        "counting the remaining messages timed out after " + MAX_SUSPENSION.toSeconds() + " seconds");
             }
-            return end.apply(view);
+            return finishAction.apply(view);
         } finally {
             resume();
-            others.forEach(this::resume);
+            otherNodes.forEach(this::resume);
         }
     }
 
     /** The queues are asked in turn, so one count can miss a message that is dead-lettered from one to another. */
-    private MigrationView emptyTwice(Migration migration, boolean isIgnoringClients) {
+    private MigrationView confirmEmpty(Migration migration, boolean ignoreClients) {
         boolean wasEmpty = false;
-        for (int count = 1; ; count++) {
+        for (int attempt = 1; ; attempt++) {
             MigrationView view = status.view(migration, true);
-            String objection = objection(view, isIgnoringClients);
-            if (objection == null && wasEmpty) {
+            String blockingReason = blockingReason(view, ignoreClients);
+            if (blockingReason == null && wasEmpty) {
                 return view;
-            } else if (count >= COUNTS_MAX - 1) {
-                refuseFor(objection);
+            } else if (attempt >= MAX_COUNT_ATTEMPTS - 1) {
+                rejectIfBlocked(blockingReason);
             }
-            wasEmpty = objection == null;
-            pause(5 * PAUSE_MILLIS);
+            wasEmpty = blockingReason == null;
+            sleep(5 * POLL_INTERVAL_MILLIS);
         }
     }
 
     private void resume(NodeName node) {
         try {
-            tell(node, "DELETE", SUSPENSION);
+            callNode(node, "DELETE", SUSPENSION_PATH);
         } catch (ControlApiException e) {
             LOG.warn(
-                    "the bridges on {} start again within {} seconds: {}", node, SUSPENDED_MAX.toSeconds(), e.reason());
+                    "the bridges on {} start again within {} seconds: {}",
+                    node,
+                    MAX_SUSPENSION.toSeconds(),
+                    e.reason());
         }
     }
 
-    private void tell(NodeName node, String method, String route) {
-        int answer = resources
+    private void callNode(NodeName node, String method, String route) {
+        int httpStatus = resources
                 .cluster()
                 .forward(node, method, "/" + route, new byte[0])
                 .status();
-        if (answer >= 300) {
-            throw unfinished(
-                    answer == 404
+        if (httpStatus >= 300) {
+            throw notFinishedError(
+                    httpStatus == 404
                             ? "node " + node + " runs an older release. Upgrade it first"
-                            : "node " + node + " responded with " + answer);
+                            : "node " + node + " responded with " + httpStatus);
         }
     }
 
-    private static void refuseFor(@Nullable String objection) {
-        if (objection != null) {
-            throw unfinished(objection);
+    private static void rejectIfBlocked(@Nullable String blockingReason) {
+        if (blockingReason != null) {
+            throw notFinishedError(blockingReason);
         }
     }
 
-    private static ControlApiException unfinished(String reason) {
+    private static ControlApiException notFinishedError(String reason) {
         return ControlApiException.badRequest(
                 "the migration is not finished: " + reason + ". See 'leveretctl migrate status'");
     }

@@ -54,9 +54,9 @@ import tools.jackson.databind.node.ObjectNode;
 public final class MigrationResource {
     private static final String PARAMETERS = "parameters";
     private static final String TEST_BODY = "a test of the migration";
-    private static final long TEST_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
-    private static final long TEST_PAUSE_MILLIS = 100;
-    private static final Map<String, Object> TEST_EXPIRES = Map.of("x-expires", TimeUnit.MINUTES.toMillis(1));
+    private static final long TEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long TEST_POLL_INTERVAL_MILLIS = 100;
+    private static final Map<String, Object> TEST_QUEUE_ARGUMENTS = Map.of("x-expires", TimeUnit.MINUTES.toMillis(1));
 
     private final ResourceContext resources;
     private final NodeClock clock;
@@ -68,52 +68,53 @@ public final class MigrationResource {
 
     public void addTo(Routes routes) {
         MigrationStatus status = new MigrationStatus(resources);
-        MigrationDrainCheck proof = new MigrationDrainCheck(resources, status, clock);
+        MigrationDrainCheck drainCheck = new MigrationDrainCheck(resources, status, clock);
         status.addTo(routes);
-        proof.addTo(routes);
+        drainCheck.addTo(routes);
         routes.add("POST", "migration/check", this::check)
                 .add("POST", "migration", this::start)
-                .add("GET", "migration", request -> HandlerResponse.of(status.view(underWay(), false)))
+                .add("GET", "migration", request -> HandlerResponse.ok(status.view(requireMigration(), false)))
                 .add("POST", "migration/drain", this::drain)
-                .add("POST", "migration/back", this::back)
-                .add("DELETE", "migration", request -> finish(request, status, proof));
+                .add("POST", "migration/back", this::reverse)
+                .add("DELETE", "migration", request -> finish(request, status, drainCheck));
     }
 
     /** What the other cluster has. Queues and listeners are missing nodes if it was not asked. */
     private record SourceSnapshot(
-            JsonNode definitions, JsonNode queues, JsonNode listeners, List<MigrationFinding> logins) {
-        static SourceSnapshot in(JsonNode file) {
+            JsonNode definitions, JsonNode queues, JsonNode listeners, List<MigrationFinding> loginFindings) {
+        static SourceSnapshot ofFile(JsonNode file) {
             return new SourceSnapshot(file, MissingNode.getInstance(), MissingNode.getInstance(), List.of());
         }
     }
 
-    private SourceSnapshot ask(SourceClusterApi other) throws MigrationException {
-        JsonNode definitions = other.get("/api/definitions");
+    private SourceSnapshot readSource(SourceClusterApi sourceApi) throws MigrationException {
+        JsonNode definitions = sourceApi.get("/api/definitions");
         return new SourceSnapshot(
                 definitions,
-                other.get("/api/queues"),
-                other.get("/api/overview").path("listeners"),
+                sourceApi.get("/api/queues"),
+                sourceApi.get("/api/overview").path("listeners"),
                 ExternalUserCheck.findings(
                         definitions,
-                        other.get("/api/connections?columns=user"),
-                        other.get("/api/nodes?columns=enabled_plugins"),
-                        resources.scope().authenticator().chain()));
+                        sourceApi.get("/api/connections?columns=user"),
+                        sourceApi.get("/api/nodes?columns=enabled_plugins"),
+                        resources.context().authenticator().chain()));
     }
 
     private HandlerResponse check(ControlRequest request) {
         JsonNode file = request.json().path("definitions");
         if (file.isObject()) {
-            return HandlerResponse.of(report(SourceSnapshot.in(file), image(), Map.of(), null));
+            return HandlerResponse.ok(report(SourceSnapshot.ofFile(file), image(), Map.of(), null));
         }
         try {
-            return HandlerResponse.of(report(ask(new SourceClusterApi(source(request))), image(), Map.of(), null));
+            return HandlerResponse.ok(
+                    report(readSource(new SourceClusterApi(source(request))), image(), Map.of(), null));
         } catch (MigrationException e) {
             throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
         }
     }
 
     private static String source(ControlRequest request) {
-        return request.required("from").asString("");
+        return request.requiredField("from").asString("");
     }
 
     private DefinitionsImage image() {
@@ -122,60 +123,63 @@ public final class MigrationResource {
 
     /**
      * @param image the definitions of this cluster before the migration
-     * @param faults of an import that was made, besides those that its plan shows
+     * @param errors of an import that was made, besides those that its plan shows
      */
     private MigrationReport report(
-            SourceSnapshot found, DefinitionsImage image, Map<JsonNode, String> faults, @Nullable String test) {
-        DefinitionsImport planned = plan(found.definitions);
-        Map<JsonNode, String> known = planned.leftOut();
-        known.putAll(faults);
-        List<MigrationFinding> findings = new ArrayList<>(found.logins);
+            SourceSnapshot snapshot,
+            DefinitionsImage image,
+            Map<JsonNode, String> errors,
+            @Nullable String testResult) {
+        DefinitionsImport plannedImport = plan(snapshot.definitions);
+        Map<JsonNode, String> allErrors = plannedImport.omissionReasons();
+        allErrors.putAll(errors);
+        List<MigrationFinding> findings = new ArrayList<>(snapshot.loginFindings);
         findings.addAll(new MigrationReview(
-                        found.definitions,
-                        found.queues,
-                        (kind, object) -> known.get(object),
-                        planned.policyDifferences(found.queues)::get,
+                        snapshot.definitions,
+                        snapshot.queues,
+                        (kind, object) -> allErrors.get(object),
+                        plannedImport.policyDifferences(snapshot.queues)::get,
                         name -> image.user(new UserName(name)) != null)
-                .findings(found.listeners));
+                .findings(snapshot.listeners));
         return new MigrationReport(
                 findings,
-                sum(found.queues, "messages"),
-                sum(found.queues, "message_bytes"),
-                leastDiskFree(),
-                test,
+                sum(snapshot.queues, "messages"),
+                sum(snapshot.queues, "message_bytes"),
+                minDiskFree(),
+                testResult,
                 null,
                 null);
     }
 
     private DefinitionsImport plan(JsonNode file) {
-        return DefinitionsImport.plan(resources.scope(), DefinitionsFile.of(file), null);
+        return DefinitionsImport.plan(resources.context(), DefinitionsFile.of(file), null);
     }
 
     /** Null if a queue lacks the figure, as all do when statistics are off. */
-    private static @Nullable Long sum(JsonNode queues, String member) {
-        List<JsonNode> figures =
-                queues.values().stream().map(each -> each.path(member)).toList();
-        return queues.isArray() && figures.stream().allMatch(JsonNode::isNumber)
-                ? Long.valueOf(figures.stream().mapToLong(JsonNode::asLong).sum())
+    private static @Nullable Long sum(JsonNode queues, String field) {
+        List<JsonNode> values =
+                queues.values().stream().map(element -> element.path(field)).toList();
+        return queues.isArray() && values.stream().allMatch(JsonNode::isNumber)
+                ? Long.valueOf(values.stream().mapToLong(JsonNode::asLong).sum())
                 : null;
     }
 
-    private @Nullable Long leastDiskFree() {
+    private @Nullable Long minDiskFree() {
         return resources.cluster().reports(Set.of(Part.NODE), ClusterView.Selection.ALL).stream()
                 .map(NodeReport::figures)
                 .filter(Objects::nonNull)
-                .map(figures -> figures.diskFree())
+                .map(stats -> stats.diskFree())
                 .filter(Objects::nonNull)
                 .min(Long::compare)
                 .orElse(null);
     }
 
-    private @Nullable Migration current() {
+    private @Nullable Migration currentMigration() {
         return image().internal().migration();
     }
 
-    private Migration underWay() {
-        Migration migration = current();
+    private Migration requireMigration() {
+        Migration migration = currentMigration();
         if (migration == null) {
             throw new ControlApiException(404, "not_found", "no migration is under way");
         }
@@ -183,42 +187,43 @@ public final class MigrationResource {
     }
 
     /** The links go on with the rights of the request's user. */
-    private void store(ControlRequest request, Migration migration) {
-        resources.change(
-                new DefinitionChange.SetMigration(migration.by(resources.creator(request, rights -> List.of()))));
+    private void saveMigration(ControlRequest request, Migration migration) {
+        resources.submit(new DefinitionChange.SetMigration(
+                migration.withAuthor(resources.creator(request, permissions -> List.of()))));
     }
 
     private HandlerResponse start(ControlRequest request) {
-        Migration before = current();
-        if (before != null && !before.isBack() && isAuthorAdministrator(before, image())) {
+        Migration existing = currentMigration();
+        if (existing != null && !existing.isReverse() && isAuthorAdministrator(existing, image())) {
             throw ControlApiException.badRequest(
                     "a migration is under way. End it first with 'leveretctl migrate finish'");
         }
-        resources.writable();
+        resources.requireWritable();
         try {
-            SourceClusterApi other = new SourceClusterApi(before == null ? source(request) : before.source());
-            SourceSnapshot found = ask(other);
+            SourceClusterApi sourceApi = new SourceClusterApi(existing == null ? source(request) : existing.source());
+            SourceSnapshot snapshot = readSource(sourceApi);
             DefinitionsImage imageBefore = image();
-            if (before != null) {
-                QueueName test = sendTest(other, found);
-                store(request, before.isBack() ? before.turned(false) : before);
-                return HandlerResponse.of(report(found, image(), Map.of(), awaitTest(test)));
+            if (existing != null) {
+                QueueName testQueue = sendTestMessage(sourceApi, snapshot);
+                saveMigration(request, existing.isReverse() ? existing.withDirection(false) : existing);
+                return HandlerResponse.ok(report(snapshot, image(), Map.of(), awaitTestMessage(testQueue)));
             }
-            List<String> brokers = brokers(request, other);
+            List<String> brokers = brokerAddresses(request, sourceApi);
             if (brokers.stream()
                     .anyMatch(each -> each.indexOf('_', each.lastIndexOf('@')) >= 0 || each.contains("?"))) {
                 // A release that lacks this flag stops at an underscore in a host name, and misreads a query.
-                resources.require(Feature.DISK_RECOVERY);
+                resources.requireFeature(Feature.DISK_RECOVERY);
             }
-            List<Map<String, Object>> held = new ArrayList<>();
-            Map<JsonNode, String> faults = plan(withoutHeld(found.definitions, held))
+            List<Map<String, Object>> deferred = new ArrayList<>();
+            Map<JsonNode, String> errors = plan(extractDeferred(snapshot.definitions, deferred))
                     .apply(request.author())
-                    .leftOut();
-            QueueName test = sendTest(other, found);
-            store(
+                    .omissionReasons();
+            QueueName testQueue = sendTestMessage(sourceApi, snapshot);
+            saveMigration(
                     request,
-                    new Migration(source(request), brokers, false, List.of(), clock.currentTimeMillis(), held, null));
-            return HandlerResponse.of(report(found, imageBefore, faults, awaitTest(test)));
+                    new Migration(
+                            source(request), brokers, false, List.of(), clock.currentTimeMillis(), deferred, null));
+            return HandlerResponse.ok(report(snapshot, imageBefore, errors, awaitTestMessage(testQueue)));
         } catch (MigrationException e) {
             throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
         }
@@ -231,49 +236,51 @@ public final class MigrationResource {
     }
 
     /** AMQP addresses from the request, or those that the other cluster lists. */
-    private static List<String> brokers(ControlRequest request, SourceClusterApi other) throws MigrationException {
-        List<String> named = new ArrayList<>();
-        for (JsonNode each : request.json().path("amqp")) {
+    private static List<String> brokerAddresses(ControlRequest request, SourceClusterApi sourceApi)
+            throws MigrationException {
+        List<String> requestedAddresses = new ArrayList<>();
+        for (JsonNode element : request.json().path("amqp")) {
             try {
-                BrokerAddress address = BrokerAddress.parse(each.asString(""));
+                BrokerAddress address = BrokerAddress.parse(element.asString(""));
                 if (address.isLocal() || address.vhost() != null) {
                     throw ControlApiException.badRequest(
                             "an address in --amqp needs a host, and must not name a vhost: amqp://user:password@host");
                 }
-                named.add(address.uri());
+                requestedAddresses.add(address.uri());
             } catch (InvalidAddressException e) {
                 throw ControlApiException.badRequest("an address in --amqp " + e.getMessage());
             }
         }
-        return named.isEmpty() ? other.brokers() : named;
+        return requestedAddresses.isEmpty() ? sourceApi.amqpAddresses() : requestedAddresses;
     }
 
     /** The objects stay the same, because faults are found by them. */
-    private static JsonNode withoutHeld(JsonNode file, List<Map<String, Object>> held) {
-        ObjectNode rest = Json.MAPPER.createObjectNode();
-        file.properties().forEach(member -> rest.set(member.getKey(), member.getValue()));
-        ArrayNode parameters = rest.putArray(PARAMETERS);
-        for (JsonNode each : file.path(PARAMETERS)) {
-            if (MigrationReview.isHeld(each)) {
-                held.add(Json.object(each));
+    private static JsonNode extractDeferred(JsonNode file, List<Map<String, Object>> deferred) {
+        ObjectNode remaining = Json.MAPPER.createObjectNode();
+        file.properties().forEach(entry -> remaining.set(entry.getKey(), entry.getValue()));
+        ArrayNode parameters = remaining.putArray(PARAMETERS);
+        for (JsonNode element : file.path(PARAMETERS)) {
+            if (MigrationReview.isDeferred(element)) {
+                deferred.add(Json.toMap(element));
             } else {
-                parameters.add(each);
+                parameters.add(element);
             }
         }
-        return rest;
+        return remaining;
     }
 
     /**
      * Sends a message for a link to fetch, because a link that only says it runs proves little. This comes before the
      * start, so that a failure leaves no migration under way.
      */
-    private static QueueName sendTest(SourceClusterApi other, SourceSnapshot found) throws MigrationException {
-        String vhost = found.definitions.path("vhosts").path(0).path("name").asString("");
-        other.send(
+    private static QueueName sendTestMessage(SourceClusterApi sourceApi, SourceSnapshot snapshot)
+            throws MigrationException {
+        String vhost = snapshot.definitions.path("vhosts").path(0).path("name").asString("");
+        sourceApi.send(
                 "PUT",
                 SourceClusterApi.path("queues", vhost, MigrationPlanner.TEST_QUEUE),
-                Map.of("durable", true, "arguments", TEST_EXPIRES));
-        other.send(
+                Map.of("durable", true, "arguments", TEST_QUEUE_ARGUMENTS));
+        sourceApi.send(
                 "POST",
                 SourceClusterApi.path("exchanges", vhost, "amq.default", "publish"),
                 Map.of(
@@ -288,24 +295,24 @@ public final class MigrationResource {
         return new QueueName(new VhostName(vhost), MigrationPlanner.TEST_QUEUE);
     }
 
-    private String awaitTest(QueueName queue) throws MigrationException {
-        long begin = clock.nanoTime();
+    private String awaitTestMessage(QueueName queue) throws MigrationException {
+        long startNanos = clock.nanoTime();
         try {
-            resources.change(new DefinitionChange.DeclareQueue(
-                    new QueueDefinition(queue, true, false, false, TEST_EXPIRES), null));
-            while (clock.nanoTime() - begin < TEST_NANOS_MAX) {
-                if (Await.result(resources.vhost(queue.vhost()).inspectQueue(queue.value(), ""))
+            resources.submit(new DefinitionChange.DeclareQueue(
+                    new QueueDefinition(queue, true, false, false, TEST_QUEUE_ARGUMENTS), null));
+            while (clock.nanoTime() - startNanos < TEST_TIMEOUT_NANOS) {
+                if (Await.result(resources.vhost(queue.vhost()).declareQueuePassive(queue.value(), ""))
                                 .counts()
                                 .ready()
                         > 0) {
                     return "a test message has come through in "
-                            + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - begin) + " ms";
+                            + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos) + " ms";
                 }
-                Pause.millis(TEST_PAUSE_MILLIS);
+                Pause.sleepMillis(TEST_POLL_INTERVAL_MILLIS);
             }
             return "no test message has come through yet: see 'leveretctl migrate status'";
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             throw new MigrationException("this node is shutting down. Run 'leveretctl migrate status' on another one");
         } finally {
             // The one there expires when the link has ended.
@@ -314,60 +321,62 @@ public final class MigrationResource {
     }
 
     private HandlerResponse drain(ControlRequest request) {
-        Migration migration = underWay();
+        Migration migration = requireMigration();
         String pattern = request.json().path("pattern").asString(".*");
         try {
             BoundedPattern.compile(pattern);
         } catch (IllegalArgumentException e) {
             throw ControlApiException.badRequest("invalid pattern of queue names: " + e.getMessage());
         }
-        store(request, migration.draining(pattern));
-        return HandlerResponse.done();
+        saveMigration(request, migration.draining(pattern));
+        return HandlerResponse.noContent();
     }
 
-    private HandlerResponse back(ControlRequest request) {
-        store(request, underWay().turned(true));
-        return HandlerResponse.done();
+    private HandlerResponse reverse(ControlRequest request) {
+        saveMigration(request, requireMigration().withDirection(true));
+        return HandlerResponse.noContent();
     }
 
-    private HandlerResponse finish(ControlRequest request, MigrationStatus status, MigrationDrainCheck proof) {
-        Migration migration = underWay();
+    private HandlerResponse finish(ControlRequest request, MigrationStatus status, MigrationDrainCheck drainCheck) {
+        Migration migration = requireMigration();
         if (request.flag("force")) {
             MigrationView view = status.view(migration, false);
-            String left = Objects.requireNonNullElse(
-                    MigrationDrainCheck.objection(view, false), "--force has skipped the proof that nothing is left");
-            return end(request, migration, view, left);
+            String warning = Objects.requireNonNullElse(
+                    MigrationDrainCheck.blockingReason(view, false),
+                    "--force has skipped the proof that nothing is left");
+            return completeMigration(request, migration, view, warning);
         }
-        return proof.whenEmpty(migration, request.flag("ignore-clients"), view -> end(request, migration, view, null));
+        return drainCheck.finishIfEmpty(
+                migration, request.flag("ignore-clients"), view -> completeMigration(request, migration, view, null));
     }
 
-    /** @param left what may still be at the cluster that is left; null if it is empty */
-    private HandlerResponse end(
-            ControlRequest request, Migration migration, MigrationView view, @Nullable String left) {
-        JsonNode file =
-                Json.MAPPER.valueToTree(Map.of(PARAMETERS, migration.isBack() ? List.of() : held(migration, view)));
-        Map<JsonNode, String> faults = plan(file).apply(request.author()).leftOut();
-        resources.change(new DefinitionChange.SetMigration(null));
+    /** @param warning what may still be at the cluster that is left; null if it is empty */
+    private HandlerResponse completeMigration(
+            ControlRequest request, Migration migration, MigrationView view, @Nullable String warning) {
+        JsonNode file = Json.MAPPER.valueToTree(
+                Map.of(PARAMETERS, migration.isReverse() ? List.of() : deferredParameters(migration, view)));
+        Map<JsonNode, String> errors = plan(file).apply(request.author()).omissionReasons();
+        resources.submit(new DefinitionChange.SetMigration(null));
         List<MigrationFinding> findings = new ArrayList<>(
-                report(SourceSnapshot.in(file), image(), faults, null).findings());
+                report(SourceSnapshot.ofFile(file), image(), errors, null).findings());
         view.faults()
                 .forEach(each ->
                         findings.add(new MigrationFinding("definitions", null, "", MigrationFinding.IMPOSSIBLE, each)));
-        return HandlerResponse.of(new MigrationReport(findings, null, null, null, null, left == null, left));
+        return HandlerResponse.ok(new MigrationReport(findings, null, null, null, null, warning == null, warning));
     }
 
     /** Those of the start count, too, because an operator may have had to delete them there to stop their consumers. */
-    private static Collection<Map<String, Object>> held(Migration migration, MigrationView view) {
-        List<Map<String, Object>> all = new ArrayList<>(migration.held());
+    private static Collection<Map<String, Object>> deferredParameters(Migration migration, MigrationView view) {
+        List<Map<String, Object>> parameters = new ArrayList<>(migration.deferredParameters());
         if (view.error() == null) {
             try {
-                withoutHeld(new SourceClusterApi(migration.source()).get("/api/definitions"), all);
+                extractDeferred(new SourceClusterApi(migration.source()).get("/api/definitions"), parameters);
             } catch (MigrationException e) {
                 throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
             }
         }
         Map<String, Map<String, Object>> latest = new LinkedHashMap<>();
-        all.forEach(
+        parameters.forEach(
                 each -> latest.put(each.get("component") + "\0" + each.get("vhost") + '\0' + each.get("name"), each));
         return latest.values();
     }

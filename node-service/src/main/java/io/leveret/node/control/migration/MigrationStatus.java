@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** How far a migration is: the bridges of all nodes, beside what is left to move. */
 final class MigrationStatus {
-    private static final DateTimeFormatter TIMES =
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private final ResourceContext resources;
@@ -43,137 +43,139 @@ final class MigrationStatus {
     }
 
     void addTo(Routes routes) {
-        routes.add("GET", "node/migration", request -> HandlerResponse.of(links()))
-                .add("GET", "node/migration/connections", request -> HandlerResponse.of(endpoints()))
-                .add("GET", "node/migration/faults", request -> HandlerResponse.of(faults()));
+        routes.add("GET", "node/migration", request -> HandlerResponse.ok(localLinks()))
+                .add("GET", "node/migration/connections", request -> HandlerResponse.ok(endpoints()))
+                .add("GET", "node/migration/faults", request -> HandlerResponse.ok(syncErrors()));
     }
 
     private BridgeManager bridges() {
-        return resources.scope().bridges();
+        return resources.context().bridges();
     }
 
     /** The bridges that this node runs. What they hold unacknowledged counts as left. */
-    List<MovingQueue> links() {
-        List<MovingQueue> moving = new ArrayList<>();
-        for (BridgeManager.RunningBridge each : bridges().here()) {
-            if (each.plan() instanceof MigrationLink link) {
-                Snapshot now = each.progress();
-                moving.add(new MovingQueue(
+    List<MovingQueue> localLinks() {
+        List<MovingQueue> rows = new ArrayList<>();
+        for (BridgeManager.RunningBridge bridge : bridges().localBridges()) {
+            if (bridge.plan() instanceof MigrationLink link) {
+                Snapshot progress = bridge.progress();
+                rows.add(new MovingQueue(
                         link.name().vhost().value(),
                         link.name().value(),
-                        (long) each.held(),
+                        (long) bridge.unackedCount(),
                         null,
                         null,
-                        now.moved(),
-                        state(now),
-                        now.reason()));
+                        progress.transferred(),
+                        state(progress),
+                        progress.reason()));
             }
         }
-        return moving;
+        return rows;
     }
 
-    private static String state(Snapshot now) {
-        if (now.isDown()) {
+    private static String state(Snapshot progress) {
+        if (progress.isDown()) {
             return "error";
-        } else if (now.isBlocked()) {
+        } else if (progress.isBlocked()) {
             return "blocked";
-        } else if (now.isIdle()) {
+        } else if (progress.isIdle()) {
             return "waiting";
         }
-        return now.state() == State.RUNNING ? "moving" : "starting";
+        return progress.state() == State.RUNNING ? "moving" : "starting";
     }
 
     private List<Endpoint> endpoints() {
         return bridges().connections().endpoints(MigrationLink.CONNECTION_NAME);
     }
 
-    private List<String> faults() {
-        return bridges().migrationRounds().faults();
+    private List<String> syncErrors() {
+        return bridges().migrationSync().errors();
     }
 
     /**
      * Asks all nodes and the other cluster.
      *
-     * @param isProof see {@link RemoteBacklogScanner}
+     * @param isFinalCheck see {@link RemoteBacklogScanner}
      */
-    MigrationView view(Migration migration, boolean isProof) {
-        String shown = "";
+    MigrationView view(Migration migration, boolean isFinalCheck) {
+        String displayAddress = "";
         String error = null;
-        MigrationBacklog remainder = new MigrationBacklog(List.of(), List.of());
+        MigrationBacklog backlog = new MigrationBacklog(List.of(), List.of());
         try {
-            SourceClusterApi other = new SourceClusterApi(migration.source());
-            shown = other.shown();
-            remainder = migration.isBack()
-                    ? LocalBacklogScanner.find(resources.cluster())
-                    : new RemoteBacklogScanner(migration, other, bridges().connections(), isProof)
-                            .find(() -> resources
+            SourceClusterApi remoteApi = new SourceClusterApi(migration.source());
+            displayAddress = remoteApi.baseUrl();
+            backlog = migration.isReverse()
+                    ? LocalBacklogScanner.scan(resources.cluster())
+                    : new RemoteBacklogScanner(migration, remoteApi, bridges().connections(), isFinalCheck)
+                            .scan(() -> resources
                                     .cluster()
-                                    .ofAllNodes(endpoints(), "/node/migration/connections", Endpoint.class));
+                                    .collectFromAllNodes(endpoints(), "/node/migration/connections", Endpoint.class));
         } catch (MigrationException e) {
             error = e.getMessage();
         }
         return new MigrationView(
-                shown,
-                migration.isBack() ? MigrationView.BACK : MigrationView.HERE,
+                displayAddress,
+                migration.isReverse() ? MigrationView.BACK : MigrationView.HERE,
                 migration.draining(),
-                TIMES.format(Instant.ofEpochMilli(migration.startedAtMillis())),
+                TIMESTAMP_FORMAT.format(Instant.ofEpochMilli(migration.startedAtMillis())),
                 error,
-                rows(migration, remainder.queues(), error),
-                remainder.clients(),
-                resources.cluster().ofAllNodes(faults(), "/node/migration/faults", String.class));
+                rows(migration, backlog.queues(), error),
+                backlog.clients(),
+                resources.cluster().collectFromAllNodes(syncErrors(), "/node/migration/faults", String.class));
     }
 
     /** One row for each queue that has a bridge, or is at the side that gives. */
-    private List<MovingQueue> rows(Migration migration, List<QueueBacklog> left, @Nullable String error) {
+    private List<MovingQueue> rows(Migration migration, List<QueueBacklog> backlogs, @Nullable String error) {
         ClusterImage image = resources.cluster().image();
         Map<List<String>, MovingQueue> links = new HashMap<>();
         resources
                 .cluster()
-                .ofAllNodes(links(), "/node/migration", MovingQueue.class)
-                .forEach(each -> links.put(List.of(each.vhost(), each.name()), each));
-        for (Plans.Failure each :
+                .collectFromAllNodes(localLinks(), "/node/migration", MovingQueue.class)
+                .forEach(queue -> links.put(List.of(queue.vhost(), queue.name()), queue));
+        for (Plans.Failure failure :
                 Plans.of(image, List.of(new MigrationPlanner())).failures()) {
-            Plans.Subject queue = each.subject();
-            links.put(List.of(queue.vhost(), queue.name()), idle(queue.vhost(), queue.name(), "error", each.reason()));
+            Plans.Subject queue = failure.subject();
+            links.put(
+                    List.of(queue.vhost(), queue.name()),
+                    idleRow(queue.vhost(), queue.name(), "error", failure.reason()));
         }
         List<MovingQueue> rows = new ArrayList<>();
-        for (QueueBacklog each : left) {
-            MovingQueue link = links.remove(List.of(each.vhost(), each.name()));
+        for (QueueBacklog backlog : backlogs) {
+            MovingQueue link = links.remove(List.of(backlog.vhost(), backlog.name()));
             // This cluster's own counts include unacknowledged messages.
-            long held = link == null || migration.isBack() ? 0 : Objects.requireNonNullElse(link.left(), 0L);
-            rows.add(with(link == null ? withoutLink(image, each) : link, each, held));
+            long unackedCount = link == null || migration.isReverse() ? 0 : Objects.requireNonNullElse(link.left(), 0L);
+            rows.add(withBacklog(link == null ? rowWithoutLink(image, backlog) : link, backlog, unackedCount));
         }
-        links.values().forEach(each -> rows.add(with(each, absent(each, error), 0)));
+        links.values().forEach(queue -> rows.add(withBacklog(queue, absentQueueBacklog(queue, error), 0)));
         rows.sort(Comparator.comparing(MovingQueue::vhost).thenComparing(MovingQueue::name));
         return rows;
     }
 
-    private static QueueBacklog absent(MovingQueue link, @Nullable String error) {
+    private static QueueBacklog absentQueueBacklog(MovingQueue link, @Nullable String error) {
         return new QueueBacklog(link.vhost(), link.name(), error == null ? Long.valueOf(0) : null, 0, null);
     }
 
-    private static MovingQueue withoutLink(ClusterImage image, QueueBacklog queue) {
+    private static MovingQueue rowWithoutLink(ClusterImage image, QueueBacklog queue) {
         if (QueueKind.of(queue.name()) == QueueKind.DELAY) {
-            return idle(queue.vhost(), queue.name(), "waiting", "delayed messages move when they are due");
+            return idleRow(queue.vhost(), queue.name(), "waiting", "delayed messages move when they are due");
         }
         return image.definitions().queue(QueueName.of(queue.vhost(), queue.name())) == null
-                ? idle(queue.vhost(), queue.name(), "error", "the queue is not in this cluster yet, or cannot move")
-                : idle(queue.vhost(), queue.name(), "starting", "no reachable node runs its bridge yet");
+                ? idleRow(queue.vhost(), queue.name(), "error", "the queue is not in this cluster yet, or cannot move")
+                : idleRow(queue.vhost(), queue.name(), "starting", "no reachable node runs its bridge yet");
     }
 
-    private static MovingQueue idle(String vhost, String name, String state, String reason) {
+    private static MovingQueue idleRow(String vhost, String name, String state, String reason) {
         return new MovingQueue(vhost, name, null, null, null, 0, state, reason);
     }
 
-    private static MovingQueue with(MovingQueue link, QueueBacklog left, long held) {
-        Long messages = left.messages() == null ? null : Long.valueOf(left.messages() + held);
+    private static MovingQueue withBacklog(MovingQueue link, QueueBacklog backlog, long unackedCount) {
+        Long messages = backlog.messages() == null ? null : Long.valueOf(backlog.messages() + unackedCount);
         Long perSecond = null;
         Long secondsLeft = null;
-        if (messages != null && left.perSecond() < 0) {
-            perSecond = Math.round(-left.perSecond());
-            secondsLeft = (long) Math.ceil(messages / -left.perSecond());
+        if (messages != null && backlog.perSecond() < 0) {
+            perSecond = Math.round(-backlog.perSecond());
+            secondsLeft = (long) Math.ceil(messages / -backlog.perSecond());
         }
-        String reason = left.doubt() == null ? link.reason() : left.doubt();
+        String reason = backlog.unknownReason() == null ? link.reason() : backlog.unknownReason();
         return new MovingQueue(
                 link.vhost(), link.name(), messages, perSecond, secondsLeft, link.moved(), link.state(), reason);
     }

@@ -31,106 +31,119 @@ import tools.jackson.databind.JsonNode;
  * are late or off. Each queue is asked for its length by AMQP. One thread, which it blocks.
  */
 final class RemoteBacklogScanner {
-    private static final String CONNECTIONS = "/api/connections?columns=user,vhost,peer_host,peer_port,protocol,"
+    private static final String CONNECTIONS_PATH = "/api/connections?columns=user,vhost,peer_host,peer_port,protocol,"
             + "name,client_properties.connection_name,client_properties.product";
-    private static final String QUEUES =
+    private static final String QUEUES_PATH =
             "/api/queues?columns=vhost,name,type,state,exclusive,auto_delete,messages_unacknowledged,messages_details.rate";
-    private static final String EXCHANGES = "/api/exchanges?columns=vhost,name,type,messages_delayed";
+    private static final String EXCHANGES_PATH = "/api/exchanges?columns=vhost,name,type,messages_delayed";
     private static final String VHOST = "vhost";
     private static final String NAME = "name";
 
     private final Migration migration;
-    private final SourceClusterApi other;
+    private final SourceClusterApi remoteApi;
     private final RemoteConnections connections;
-    private final boolean isProof;
+    private final boolean isFinalCheck;
 
-    /** @param isProof the bridges are closed, so every consumer is a client, and no length may be a guess */
-    RemoteBacklogScanner(Migration migration, SourceClusterApi other, RemoteConnections connections, boolean isProof) {
+    /** @param isFinalCheck the bridges are closed, so every consumer is a client, and no length may be a guess */
+    RemoteBacklogScanner(
+            Migration migration, SourceClusterApi remoteApi, RemoteConnections connections, boolean isFinalCheck) {
         this.migration = migration;
-        this.other = other;
+        this.remoteApi = remoteApi;
         this.connections = connections;
-        this.isProof = isProof;
+        this.isFinalCheck = isFinalCheck;
     }
 
-    /** @param own the connections of this cluster's bridges now */
-    MigrationBacklog find(Supplier<List<Endpoint>> own) throws MigrationException {
+    /** @param bridgeEndpoints the connections of this cluster's bridges now */
+    MigrationBacklog scan(Supplier<List<Endpoint>> bridgeEndpoints) throws MigrationException {
         // First, so that a client that leaves meanwhile has its last messages counted.
-        List<Endpoint> before = own.get();
-        JsonNode listed = other.get(CONNECTIONS);
-        List<RemainingClient> clients = clients(listed, before, own.get());
-        List<QueueBacklog> queues = delayed();
-        Map<String, List<JsonNode>> byVhost = other.get(QUEUES).values().stream()
-                .filter(each -> !each.path("exclusive").asBoolean(false))
-                .filter(each -> !text(each, NAME).equals(MigrationPlanner.TEST_QUEUE))
-                .collect(Collectors.groupingBy(each -> text(each, VHOST), TreeMap::new, Collectors.toList()));
-        byVhost.forEach((vhost, ofVhost) -> queues.addAll(ask(vhost, ofVhost, !clients.isEmpty())));
+        List<Endpoint> before = bridgeEndpoints.get();
+        JsonNode listedConnections = remoteApi.get(CONNECTIONS_PATH);
+        List<RemainingClient> clients = clients(listedConnections, before, bridgeEndpoints.get());
+        List<QueueBacklog> queues = delayedBacklogs();
+        Map<String, List<JsonNode>> byVhost = remoteApi.get(QUEUES_PATH).values().stream()
+                .filter(element -> !element.path("exclusive").asBoolean(false))
+                .filter(element -> !stringField(element, NAME).equals(MigrationPlanner.TEST_QUEUE))
+                .collect(Collectors.groupingBy(
+                        element -> stringField(element, VHOST), TreeMap::new, Collectors.toList()));
+        byVhost.forEach((vhost, vhostQueues) -> queues.addAll(queryBacklogs(vhost, vhostQueues, !clients.isEmpty())));
         return new MigrationBacklog(queues, clients);
     }
 
-    private static String text(JsonNode object, String member) {
-        return object.path(member).asString("");
+    private static String stringField(JsonNode object, String field) {
+        return object.path(field).asString("");
     }
 
-    private List<QueueBacklog> ask(String vhost, List<JsonNode> queues, boolean hasClients) {
+    private List<QueueBacklog> queryBacklogs(String vhost, List<JsonNode> queues, boolean hasClients) {
 
-        try (RemoteQueueInspector asked = RemoteQueueInspector.open(
+        try (RemoteQueueInspector remoteQueues = RemoteQueueInspector.open(
                 connections,
                 MigrationPlanner.addresses(migration, new VhostName(vhost)),
                 MigrationLink.CONNECTION_NAME)) {
-            Map<String, QueueLength> lengths = asked.lengths(queues.stream()
-                    .filter(each -> !isDown(each))
-                    .map(each -> text(each, NAME))
+            Map<String, QueueLength> lengths = remoteQueues.lengths(queues.stream()
+                    .filter(element -> !isDown(element))
+                    .map(element -> stringField(element, NAME))
                     .toList());
-            List<QueueBacklog> left = new ArrayList<>();
-            for (JsonNode each : queues) {
-                QueueLength length = lengths.getOrDefault(text(each, NAME), QueueLength.unknown("its node is down"));
-                left.add(isProof ? proven(asked, each, length, hasClients) : left(each, length));
+            List<QueueBacklog> backlogs = new ArrayList<>();
+            for (JsonNode element : queues) {
+                QueueLength length =
+                        lengths.getOrDefault(stringField(element, NAME), QueueLength.unknown("its node is down"));
+                backlogs.add(
+                        isFinalCheck
+                                ? verifiedBacklog(remoteQueues, element, length, hasClients)
+                                : toBacklog(element, length));
             }
-            return left;
+            return backlogs;
         } catch (BridgeException | IllegalArgumentException e) {
             return queues.stream()
-                    .map(each -> QueueBacklog.unknown(vhost, text(each, NAME), e.getMessage()))
+                    .map(element -> QueueBacklog.unknown(vhost, stringField(element, NAME), e.getMessage()))
                     .toList();
         }
     }
 
     /** RabbitMQ would take a minute to refuse the question for each such queue. */
     private static boolean isDown(JsonNode queue) {
-        return text(queue, "state").equals("down");
+        return stringField(queue, "state").equals("down");
     }
 
-    private static QueueBacklog left(JsonNode queue, QueueLength length) {
+    private static QueueBacklog toBacklog(JsonNode queue, QueueLength length) {
         double rate = queue.path("messages_details").path("rate").asDouble(0);
-        return new QueueBacklog(text(queue, VHOST), text(queue, NAME), length.ready(), rate, length.fault());
+        return new QueueBacklog(
+                stringField(queue, VHOST), stringField(queue, NAME), length.ready(), rate, length.error());
     }
 
     /** AMQP does not tell of unacknowledged messages. The bridge of an auto-delete queue keeps its consumer. */
-    private static QueueBacklog proven(
-            RemoteQueueInspector asked, JsonNode queue, QueueLength length, boolean hasClients) {
+    private static QueueBacklog verifiedBacklog(
+            RemoteQueueInspector remoteQueues, JsonNode queue, QueueLength length, boolean hasClients) {
         if (!Objects.equals(length.ready(), 0L)) {
-            return left(queue, length);
+            return toBacklog(queue, length);
         } else if (length.consumers() > (queue.path("auto_delete").asBoolean(false) ? 1 : 0)
                 || (hasClients && queue.path("messages_unacknowledged").asLong(0) > 0)) {
-            return left(queue, QueueLength.unknown("a client may hold unacknowledged messages"));
+            return toBacklog(queue, QueueLength.unknown("a client may hold unacknowledged messages"));
         }
-        return left(queue, text(queue, "type").equals("quorum") ? asked.confirmEmpty(text(queue, NAME)) : length);
+        return toBacklog(
+                queue,
+                stringField(queue, "type").equals("quorum")
+                        ? remoteQueues.confirmEmpty(stringField(queue, NAME))
+                        : length);
     }
 
     /** Delayed messages are in no queue yet. */
-    private List<QueueBacklog> delayed() throws MigrationException {
-        List<QueueBacklog> left = new ArrayList<>();
-        for (JsonNode each : other.get(EXCHANGES)) {
-            if (text(each, "type").equals("x-delayed-message")) {
-                String name = QueueKind.DELAY_PREFIX + text(each, NAME);
-                JsonNode count = each.path("messages_delayed");
-                left.add(
+    private List<QueueBacklog> delayedBacklogs() throws MigrationException {
+        List<QueueBacklog> backlogs = new ArrayList<>();
+        for (JsonNode element : remoteApi.get(EXCHANGES_PATH)) {
+            if (stringField(element, "type").equals("x-delayed-message")) {
+                String name = QueueKind.DELAY_PREFIX + stringField(element, NAME);
+                JsonNode count = element.path("messages_delayed");
+                backlogs.add(
                         count.isNumber()
-                                ? new QueueBacklog(text(each, VHOST), name, count.asLong(), 0, null)
+                                ? new QueueBacklog(stringField(element, VHOST), name, count.asLong(), 0, null)
                                 : QueueBacklog.unknown(
-                                        text(each, VHOST), name, "the exchange does not report messages_delayed"));
+                                        stringField(element, VHOST),
+                                        name,
+                                        "the exchange does not report messages_delayed"));
             }
         }
-        return left;
+        return backlogs;
     }
 
     /**
@@ -139,53 +152,54 @@ final class RemoteBacklogScanner {
      *
      * @param before the bridges' connections before the list was made, like those after it
      */
-    static List<RemainingClient> clients(JsonNode listed, List<Endpoint> before, List<Endpoint> after) {
-        List<JsonNode> others = new ArrayList<>(listed.values());
-        Set<Endpoint> own = new HashSet<>(before);
-        own.addAll(after);
-        boolean isKnownByPort = false;
-        for (Endpoint each : own) {
-            isKnownByPort |=
-                    removeOne(others, each, connection -> peer(connection).endsWith(":" + each.port()));
+    static List<RemainingClient> clients(JsonNode listedConnections, List<Endpoint> before, List<Endpoint> after) {
+        List<JsonNode> remaining = new ArrayList<>(listedConnections.values());
+        Set<Endpoint> bridgeEndpoints = new HashSet<>(before);
+        bridgeEndpoints.addAll(after);
+        boolean isMatchedByPort = false;
+        for (Endpoint endpoint : bridgeEndpoints) {
+            isMatchedByPort |= removeOne(
+                    remaining, endpoint, connection -> peerAddress(connection).endsWith(":" + endpoint.port()));
         }
-        if (!isKnownByPort) {
+        if (!isMatchedByPort) {
             before.stream()
                     .filter(after::contains)
-                    .forEach(each -> removeOne(others, each, connection -> mayBeOwn(connection, each)));
+                    .forEach(endpoint ->
+                            removeOne(remaining, endpoint, connection -> mayBelongToBridge(connection, endpoint)));
         }
-        return others.stream().map(RemoteBacklogScanner::client).toList();
+        return remaining.stream().map(RemoteBacklogScanner::toClient).toList();
     }
 
-    private static boolean removeOne(List<JsonNode> connections, Endpoint own, Predicate<JsonNode> isSame) {
+    private static boolean removeOne(List<JsonNode> connections, Endpoint bridgeEndpoint, Predicate<JsonNode> matcher) {
         return connections.stream()
-                .filter(each -> text(each, VHOST).equals(own.vhost()) && isSame.test(each))
+                .filter(element -> stringField(element, VHOST).equals(bridgeEndpoint.vhost()) && matcher.test(element))
                 .findFirst()
                 .map(connections::remove)
                 .orElse(false);
     }
 
-    private static boolean mayBeOwn(JsonNode connection, Endpoint own) {
+    private static boolean mayBelongToBridge(JsonNode connection, Endpoint bridgeEndpoint) {
         JsonNode properties = connection.path("client_properties");
         return properties.isEmpty()
-                ? text(connection, "user").equals(own.user())
-                : text(properties, "connection_name").startsWith(MigrationLink.CONNECTION_NAME);
+                ? stringField(connection, "user").equals(bridgeEndpoint.user())
+                : stringField(properties, "connection_name").startsWith(MigrationLink.CONNECTION_NAME);
     }
 
     /** The name of a connection is {@code client:port -> broker:port}. */
-    private static String peer(JsonNode connection) {
+    private static String peerAddress(JsonNode connection) {
         return connection.path("peer_port").isNumber()
-                ? text(connection, "peer_host") + ":" + text(connection, "peer_port")
-                : text(connection, NAME).replaceFirst(" -> .*", "");
+                ? stringField(connection, "peer_host") + ":" + stringField(connection, "peer_port")
+                : stringField(connection, NAME).replaceFirst(" -> .*", "");
     }
 
-    private static RemainingClient client(JsonNode connection) {
+    private static RemainingClient toClient(JsonNode connection) {
         JsonNode properties = connection.path("client_properties");
-        String name = text(properties, "connection_name");
+        String name = stringField(properties, "connection_name");
         return new RemainingClient(
-                name.isEmpty() ? text(properties, "product") : name,
-                peer(connection),
-                text(connection, "user"),
-                text(connection, VHOST),
-                text(connection, "protocol"));
+                name.isEmpty() ? stringField(properties, "product") : name,
+                peerAddress(connection),
+                stringField(connection, "user"),
+                stringField(connection, VHOST),
+                stringField(connection, "protocol"));
     }
 }

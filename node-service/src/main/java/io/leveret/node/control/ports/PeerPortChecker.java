@@ -29,107 +29,113 @@ import org.jspecify.annotations.Nullable;
  */
 record PeerPortChecker(
         NodeName self, MemberAddress peer, @Nullable TlsMaterial tls) {
-    static final String CONTROL = "control API";
+    static final String CONTROL_API = "control API";
 
-    private static final long SECONDS_MAX = 3;
-    private static final int REASON_LETTERS_MAX = 400;
+    private static final long TIMEOUT_SECONDS = 3;
+    private static final int MAX_REASON_LENGTH = 400;
 
     /**
      * What the control API has answered.
      *
-     * @param fault empty if it has accepted the request
+     * @param error empty if it has accepted the request
      * @param hasTls null if that is not known
      * @param state that of the peer's process; empty if it is not known
      */
-    private record ControlApiResult(String fault, @Nullable Boolean hasTls, String state) {}
+    private record ControlApiResult(String error, @Nullable Boolean hasTls, String state) {}
 
     /** Completes within some seconds. */
-    CompletableFuture<List<UnreachablePorts>> check(PeerControlClient control) {
+    CompletableFuture<List<UnreachablePorts>> check(PeerControlClient controlClient) {
         Map<Port, CompletableFuture<PortProbe>> probes = new LinkedHashMap<>();
-        for (Port each : List.of(
+        for (Port port : List.of(
                 new Port("link", peer.linkPort()),
                 new Port("Raft", peer.raftPort()),
                 new Port("Hazelcast", peer.hazelcastPort()),
-                new Port(CONTROL, peer.controlPort()))) {
-            TlsHandshakeProbe handshake = tls == null || !isMutual(each)
+                new Port(CONTROL_API, peer.controlPort()))) {
+            TlsHandshakeProbe handshake = tls == null || !usesMutualTls(port)
                     ? null
                     : new TlsHandshakeProbe(tls, self.value(), peer.name().value(), peer.host());
             probes.put(
-                    each,
-                    PortProbe.start(peer.host(), each.port(), handshake)
-                            .completeOnTimeout(PortProbe.TIMED_OUT, SECONDS_MAX, TimeUnit.SECONDS));
+                    port,
+                    PortProbe.start(peer.host(), port.port(), handshake)
+                            .completeOnTimeout(PortProbe.TIMED_OUT, TIMEOUT_SECONDS, TimeUnit.SECONDS));
         }
         CompletableFuture<ControlApiResult> reply = CompletableFuture.completedFuture(peer.control())
-                .thenCompose(address -> control.ask(address, "GET", "/node/process", new byte[0]))
-                .orTimeout(SECONDS_MAX, TimeUnit.SECONDS)
-                .thenApply(PeerPortChecker::read)
-                .exceptionally(PeerPortChecker::unanswered);
+                .thenCompose(address -> controlClient.request(address, "GET", "/node/process", new byte[0]))
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .thenApply(PeerPortChecker::parseResponse)
+                .exceptionally(PeerPortChecker::failedResult);
         return CompletableFuture.allOf(probes.values().toArray(CompletableFuture<?>[]::new))
-                .thenCombine(reply, (probed, told) -> byReason(probes, told));
+                .thenCombine(reply, (ignored, controlResult) -> groupByReason(probes, controlResult));
     }
 
-    private static boolean isMutual(Port port) {
+    private static boolean usesMutualTls(Port port) {
         return port.protocol().equals("link") || port.protocol().equals("Raft");
     }
 
-    private static ControlApiResult read(PeerControlResponse answer) {
-        if (answer.status() == HttpServletResponse.SC_OK) {
+    private static ControlApiResult parseResponse(PeerControlResponse response) {
+        if (response.status() == HttpServletResponse.SC_OK) {
             return new ControlApiResult(
-                    "", answer.isTls(), Json.parse(answer.body()).path("state").asString(""));
-        } else if (answer.status() != HttpServletResponse.SC_UNAUTHORIZED) {
-            return new ControlApiResult("it returned HTTP " + answer.status(), null, "");
+                    "",
+                    response.isTls(),
+                    Json.parse(response.body()).path("state").asString(""));
+        } else if (response.status() != HttpServletResponse.SC_UNAUTHORIZED) {
+            return new ControlApiResult("it returned HTTP " + response.status(), null, "");
         }
-        boolean isSkewed = new String(answer.body(), StandardCharsets.UTF_8).contains("clocks");
+        boolean hasClockSkew = new String(response.body(), StandardCharsets.UTF_8).contains("clocks");
         return new ControlApiResult(
-                isSkewed ? "the clocks differ by more than a minute" : "the cluster secrets differ", null, "");
+                hasClockSkew ? "the clocks differ by more than a minute" : "the cluster secrets differ", null, "");
     }
 
-    private static ControlApiResult unanswered(Throwable failure) {
-        boolean isLate = Causes.unwrap(failure) instanceof TimeoutException;
-        return new ControlApiResult(isLate ? "the request timed out" : Causes.describe(failure), null, "");
+    private static ControlApiResult failedResult(Throwable failure) {
+        boolean isTimeout = Causes.unwrap(failure) instanceof TimeoutException;
+        return new ControlApiResult(isTimeout ? "the request timed out" : Causes.describe(failure), null, "");
     }
 
-    private List<UnreachablePorts> byReason(Map<Port, CompletableFuture<PortProbe>> probes, ControlApiResult reply) {
+    private List<UnreachablePorts> groupByReason(
+            Map<Port, CompletableFuture<PortProbe>> probes, ControlApiResult apiResult) {
         Map<String, List<Port>> ports = new LinkedHashMap<>();
         probes.forEach(
-                (port, probe) -> ports.computeIfAbsent(reason(port, probe.join(), reply), any -> new ArrayList<>())
+                (port, probe) -> ports.computeIfAbsent(reason(port, probe.join(), apiResult), key -> new ArrayList<>())
                         .add(port));
         ports.remove("");
         return ports.entrySet().stream()
-                .map(each -> new UnreachablePorts(
-                        self.value(), peer.name().value(), peer.host(), each.getValue(), oneLine(each.getKey())))
+                .map(entry -> new UnreachablePorts(
+                        self.value(),
+                        peer.name().value(),
+                        peer.host(),
+                        entry.getValue(),
+                        sanitizeForLog(entry.getKey())))
                 .toList();
     }
 
     /** Empty for a port that works. */
-    private String reason(Port port, PortProbe probe, ControlApiResult reply) {
+    private String reason(Port port, PortProbe probe, ControlApiResult apiResult) {
         return switch (probe.kind()) {
             case FAILED -> probe.reason();
             case REFUSED ->
-                reply.state.isEmpty() || reply.state.equals("running")
+                apiResult.state.isEmpty() || apiResult.state.equals("running")
                         ? "connection refused"
-                        : "connection refused; its broker is " + reply.state;
+                        : "connection refused; its broker is " + apiResult.state;
             case NO_TLS ->
-                Boolean.FALSE.equals(reply.hasTls)
-                        ? oneSided(self, peer.name())
+                Boolean.FALSE.equals(apiResult.hasTls)
+                        ? describeTlsMismatch(self, peer.name())
                         : "it does not answer a TLS handshake. Check LEVERET_TLS_CLUSTER on " + peer.name();
             case OPEN -> {
-                if (tls == null && isMutual(port) && Boolean.TRUE.equals(reply.hasTls)) {
-                    yield oneSided(peer.name(), self);
+                if (tls == null && usesMutualTls(port) && Boolean.TRUE.equals(apiResult.hasTls)) {
+                    yield describeTlsMismatch(peer.name(), self);
                 }
-                yield port.protocol().equals(CONTROL) ? reply.fault : "";
+                yield port.protocol().equals(CONTROL_API) ? apiResult.error : "";
             }
         };
     }
 
-    private static String oneSided(NodeName with, NodeName without) {
-        return "TLS is on at " + with + " and off at " + without
+    private static String describeTlsMismatch(NodeName tlsNode, NodeName plainNode) {
+        return "TLS is on at " + tlsNode + " and off at " + plainNode
                 + ". LEVERET_TLS_CLUSTER must be the same on all nodes";
     }
 
     /** A reason may quote the certificate of a stranger. */
-    private static String oneLine(String reason) {
-        return reason.substring(0, Math.min(reason.length(), REASON_LETTERS_MAX))
-                .replaceAll("\\p{Cc}", "?");
+    private static String sanitizeForLog(String reason) {
+        return reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH)).replaceAll("\\p{Cc}", "?");
     }
 }

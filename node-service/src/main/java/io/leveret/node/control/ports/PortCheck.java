@@ -24,24 +24,26 @@ import java.util.concurrent.TimeUnit;
  * at most. Bound: one check of each peer at a time, which callers share.
  */
 public final class PortCheck {
-    private static final String OWN = "node/process/unreachable-ports";
-    private static final long PEER_SECONDS_MAX = 6;
+    private static final String LOCAL_CHECK_PATH = "node/process/unreachable-ports";
+    private static final long PEER_TIMEOUT_SECONDS = 6;
 
     private final NodeControl node;
-    private final PeerControlClient control;
+    private final PeerControlClient controlClient;
     private final ControlTls tls;
     private Map<PeerPortChecker, CompletableFuture<List<UnreachablePorts>>> checks = Map.of();
 
-    public PortCheck(NodeControl node, PeerControlClient control, ControlTls tls) {
+    public PortCheck(NodeControl node, PeerControlClient controlClient, ControlTls tls) {
         this.node = node;
-        this.control = control;
+        this.controlClient = controlClient;
         this.tls = tls;
     }
 
     public void addTo(Routes routes) {
-        routes.addForOperator("GET", OWN, request -> HandlerResponse.of(ofThisNode(peers(request))))
+        routes.addForOperator("GET", LOCAL_CHECK_PATH, request -> HandlerResponse.ok(checkFromThisNode(peers(request))))
                 .addForOperator(
-                        "GET", "node/process/unreachable-ports/all", request -> HandlerResponse.of(ofAllNodes()));
+                        "GET",
+                        "node/process/unreachable-ports/all",
+                        request -> HandlerResponse.ok(checkFromAllNodes()));
     }
 
     /** A caller that names the peers does not wait for the probe of a host that is known to be down. */
@@ -50,63 +52,63 @@ public final class PortCheck {
         if (names == null) {
             return peers();
         }
-        List<String> wanted = List.of(names.split(",", -1));
+        List<String> requestedNames = List.of(names.split(",", -1));
         return peers().stream()
-                .filter(each -> wanted.contains(each.peer().name().value()))
+                .filter(checker -> requestedNames.contains(checker.peer().name().value()))
                 .toList();
     }
 
     /** The other members, or the nodes that a new one looks for. */
     List<PeerPortChecker> peers() {
-        DiscoveryResponse own;
+        DiscoveryResponse localInfo;
         try {
-            own = node.member().greeting();
-        } catch (IllegalStateException noCluster) {
+            localInfo = node.memberControl().discoveryResponse();
+        } catch (IllegalStateException e) {
             return List.of();
         }
-        return own.members().stream()
-                .filter(each -> !each.name().equals(own.node()))
-                .map(each -> new PeerPortChecker(own.node(), each, tls.material()))
+        return localInfo.members().stream()
+                .filter(address -> !address.name().equals(localInfo.node()))
+                .map(address -> new PeerPortChecker(localInfo.node(), address, tls.material()))
                 .toList();
     }
 
-    List<UnreachablePorts> ofThisNode(List<PeerPortChecker> peers) {
-        return begin(peers).stream()
-                .flatMap(each -> Await.result(each).stream())
+    List<UnreachablePorts> checkFromThisNode(List<PeerPortChecker> peers) {
+        return startChecks(peers).stream()
+                .flatMap(future -> Await.result(future).stream())
                 .toList();
     }
 
-    private synchronized List<CompletableFuture<List<UnreachablePorts>>> begin(List<PeerPortChecker> peers) {
-        Map<PeerPortChecker, CompletableFuture<List<UnreachablePorts>>> next = new LinkedHashMap<>();
-        for (PeerPortChecker each : peers) {
-            CompletableFuture<List<UnreachablePorts>> last = checks.get(each);
-            next.put(each, last == null || last.isDone() ? each.check(control) : last);
+    private synchronized List<CompletableFuture<List<UnreachablePorts>>> startChecks(List<PeerPortChecker> peers) {
+        Map<PeerPortChecker, CompletableFuture<List<UnreachablePorts>>> newChecks = new LinkedHashMap<>();
+        for (PeerPortChecker checker : peers) {
+            CompletableFuture<List<UnreachablePorts>> previous = checks.get(checker);
+            newChecks.put(checker, previous == null || previous.isDone() ? checker.check(controlClient) : previous);
         }
-        checks = next;
-        return List.copyOf(next.values());
+        checks = newChecks;
+        return List.copyOf(newChecks.values());
     }
 
-    private List<UnreachablePorts> ofAllNodes() {
+    private List<UnreachablePorts> checkFromAllNodes() {
         List<PeerPortChecker> peers = peers();
-        Map<String, CompletableFuture<List<UnreachablePorts>>> asked = new LinkedHashMap<>();
-        peers.forEach(each -> asked.put(each.peer().name().value(), ask(each.peer())));
-        List<UnreachablePorts> all = new ArrayList<>(ofThisNode(peers));
+        Map<String, CompletableFuture<List<UnreachablePorts>>> remoteResults = new LinkedHashMap<>();
+        peers.forEach(checker -> remoteResults.put(checker.peer().name().value(), fetchResults(checker.peer())));
+        List<UnreachablePorts> failures = new ArrayList<>(checkFromThisNode(peers));
         // Waiting for a peer that is silent would only delay the status.
-        all.stream()
-                .filter(each ->
-                        each.ports().stream().anyMatch(port -> port.protocol().equals(PeerPortChecker.CONTROL)))
-                .forEach(each -> asked.remove(each.to()));
-        asked.values().forEach(each -> all.addAll(each.join()));
-        return all;
+        failures.stream()
+                .filter(ports ->
+                        ports.ports().stream().anyMatch(port -> port.protocol().equals(PeerPortChecker.CONTROL_API)))
+                .forEach(ports -> remoteResults.remove(ports.to()));
+        remoteResults.values().forEach(future -> failures.addAll(future.join()));
+        return failures;
     }
 
     /** Empty if the peer does not tell, as one before release 1.1.0 cannot. */
-    private CompletableFuture<List<UnreachablePorts>> ask(MemberAddress peer) {
+    private CompletableFuture<List<UnreachablePorts>> fetchResults(MemberAddress peer) {
         return CompletableFuture.completedFuture(peer.control())
-                .thenCompose(address -> control.ask(address, "GET", "/" + OWN, new byte[0]))
-                .orTimeout(PEER_SECONDS_MAX, TimeUnit.SECONDS)
-                .thenApply(answer -> answer.status() == HttpServletResponse.SC_OK
-                        ? List.of(Json.convert(Json.parse(answer.body()), UnreachablePorts[].class))
+                .thenCompose(address -> controlClient.request(address, "GET", "/" + LOCAL_CHECK_PATH, new byte[0]))
+                .orTimeout(PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .thenApply(response -> response.status() == HttpServletResponse.SC_OK
+                        ? List.of(Json.convert(Json.parse(response.body()), UnreachablePorts[].class))
                         : List.<UnreachablePorts>of())
                 .exceptionally(failure -> List.of());
     }

@@ -11,37 +11,39 @@ import org.slf4j.LoggerFactory;
 /** Repeats the {@link PortCheck} for the log, unless the broker is stopped. Has its own thread. */
 public final class PortMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortMonitor.class);
-    private static final long WHILE_WELL_NANOS = Duration.ofSeconds(30).toNanos();
-    private static final long OTHERWISE_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long HEALTHY_INTERVAL_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long UNHEALTHY_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
-    private final PortCheck check;
-    private final PortStatusDebouncer changes = new PortStatusDebouncer(LOG::warn, LOG::info);
+    private final PortCheck portCheck;
+    private final PortStatusDebouncer debouncer = new PortStatusDebouncer(LOG::warn, LOG::info);
     private final Worker worker;
-    private boolean isBegun;
-    private boolean isWell;
+    private boolean hasStarted;
+    private boolean isHealthy;
 
-    public PortMonitor(PortCheck check, FaultHandler faults) {
-        this.check = check;
-        this.worker = Worker.start("ports", this::step, faults);
+    public PortMonitor(PortCheck portCheck, FaultHandler faultHandler) {
+        this.portCheck = portCheck;
+        this.worker = Worker.start("ports", this::poll, faultHandler);
     }
 
-    private long step() {
-        isWell = false;
+    private long poll() {
+        isHealthy = false;
         // The first step would compete with the start of the process.
-        if (isBegun && !check.isBrokerStopped()) {
-            Throwable fault = FaultIsolation.faultOf(this::look);
-            if (fault != null) {
-                LOG.debug("cannot check the ports of the other nodes", fault);
+        if (hasStarted && !portCheck.isBrokerStopped()) {
+            Throwable failure = FaultIsolation.runCatching(this::checkPorts);
+            if (failure != null) {
+                LOG.debug("cannot check the ports of the other nodes", failure);
             }
         }
-        isBegun = true;
-        return isWell ? WHILE_WELL_NANOS : OTHERWISE_NANOS;
+        hasStarted = true;
+        return isHealthy ? HEALTHY_INTERVAL_NANOS : UNHEALTHY_INTERVAL_NANOS;
     }
 
-    private void look() {
-        List<PeerPortChecker> peers = check.peers();
-        changes.seen(peers.stream().map(each -> each.peer().name().value()).toList(), check.ofThisNode(peers));
-        isWell = changes.isAllWell();
+    private void checkPorts() {
+        List<PeerPortChecker> peers = portCheck.peers();
+        debouncer.onCheckResult(
+                peers.stream().map(checker -> checker.peer().name().value()).toList(),
+                portCheck.checkFromThisNode(peers));
+        isHealthy = debouncer.isHealthy();
     }
 
     @Override

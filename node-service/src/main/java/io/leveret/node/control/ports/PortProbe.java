@@ -53,7 +53,7 @@ record PortProbe(Kind kind, String reason) {
         try (Socket socket = new Socket()) {
             socket.connect(address, TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            return handshake == null ? new PortProbe(Kind.OPEN, "") : shake(socket, handshake);
+            return handshake == null ? new PortProbe(Kind.OPEN, "") : probeTls(socket, handshake);
         } catch (SocketTimeoutException e) {
             return TIMED_OUT;
         } catch (IOException e) {
@@ -62,7 +62,7 @@ record PortProbe(Kind kind, String reason) {
         }
     }
 
-    private static PortProbe shake(Socket socket, TlsHandshakeProbe handshake) {
+    private static PortProbe probeTls(Socket socket, TlsHandshakeProbe handshake) {
         try {
             return handshake.run(socket).map(PortProbe::failed).orElse(new PortProbe(Kind.OPEN, ""));
         } catch (SocketTimeoutException e) {

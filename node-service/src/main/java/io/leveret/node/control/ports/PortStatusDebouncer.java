@@ -11,35 +11,36 @@ import java.util.function.Consumer;
  * stopping causes no line for each of its steps. Pure; one thread. Bound: two results for each peer.
  */
 final class PortStatusDebouncer {
-    private final Consumer<String> warnings;
-    private final Consumer<String> recoveries;
-    private final Map<String, List<UnreachablePorts>> last = new HashMap<>();
-    private final Map<String, List<UnreachablePorts>> logged = new HashMap<>();
+    private final Consumer<String> warningLog;
+    private final Consumer<String> recoveryLog;
+    private final Map<String, List<UnreachablePorts>> lastResults = new HashMap<>();
+    private final Map<String, List<UnreachablePorts>> loggedResults = new HashMap<>();
 
-    PortStatusDebouncer(Consumer<String> warnings, Consumer<String> recoveries) {
-        this.warnings = warnings;
-        this.recoveries = recoveries;
+    PortStatusDebouncer(Consumer<String> warningLog, Consumer<String> recoveryLog) {
+        this.warningLog = warningLog;
+        this.recoveryLog = recoveryLog;
     }
 
-    void seen(List<String> peers, List<UnreachablePorts> faults) {
-        last.keySet().retainAll(peers);
-        logged.keySet().retainAll(peers);
+    void onCheckResult(List<String> peers, List<UnreachablePorts> failures) {
+        lastResults.keySet().retainAll(peers);
+        loggedResults.keySet().retainAll(peers);
         for (String peer : peers) {
-            List<UnreachablePorts> now =
-                    faults.stream().filter(each -> each.to().equals(peer)).toList();
-            if (now.equals(last.put(peer, now)) && !now.equals(logged.getOrDefault(peer, List.of()))) {
-                logged.put(peer, now);
-                now.forEach(each -> warnings.accept(each.describe()));
-                if (now.isEmpty()) {
-                    recoveries.accept("all inter-node ports of " + peer + " are reachable again");
+            List<UnreachablePorts> current =
+                    failures.stream().filter(ports -> ports.to().equals(peer)).toList();
+            if (current.equals(lastResults.put(peer, current))
+                    && !current.equals(loggedResults.getOrDefault(peer, List.of()))) {
+                loggedResults.put(peer, current);
+                current.forEach(ports -> warningLog.accept(ports.describe()));
+                if (current.isEmpty()) {
+                    recoveryLog.accept("all inter-node ports of " + peer + " are reachable again");
                 }
             }
         }
     }
 
     /** Whether all ports work, and the log says nothing else. */
-    boolean isAllWell() {
-        return last.values().stream().allMatch(List::isEmpty)
-                && logged.values().stream().allMatch(List::isEmpty);
+    boolean isHealthy() {
+        return lastResults.values().stream().allMatch(List::isEmpty)
+                && loggedResults.values().stream().allMatch(List::isEmpty);
     }
 }

@@ -28,7 +28,7 @@ record AuditedRoute(String topic, String verb, String kind, String name, String 
     private static final int COLUMNS = 6;
 
     /** A larger body is not parsed a second time for a name. */
-    private static final int BODY_BYTES_MAX = 256 << 10;
+    private static final int MAX_BODY_BYTES = 256 << 10;
 
     private static final Map<String, String> VERBS = Map.of(
             QueueAction.SYNC, "synchronise",
@@ -38,8 +38,8 @@ record AuditedRoute(String topic, String verb, String kind, String name, String 
             MoveRequest.DEAD_LETTER, "dead-letter messages of");
 
     /** By method and path. */
-    static Map<String, AuditedRoute> all() {
-        Map<String, AuditedRoute> all = new HashMap<>();
+    static Map<String, AuditedRoute> loadAll() {
+        Map<String, AuditedRoute> routes = new HashMap<>();
         try (InputStream in = Objects.requireNonNull(AuditedRoute.class.getResourceAsStream("recorded-routes.txt"))) {
             new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
@@ -47,51 +47,53 @@ record AuditedRoute(String topic, String verb, String kind, String name, String 
                     .map(line -> (line + " | ".repeat(COLUMNS)).split(" \\| ", -1))
                     .forEach(cells -> {
                         String state = cells[5].equals("=") ? cells[0].substring(cells[0].indexOf(' ') + 1) : cells[5];
-                        all.put(cells[0], new AuditedRoute(cells[1], cells[2], cells[3], cells[4], state));
+                        routes.put(cells[0], new AuditedRoute(cells[1], cells[2], cells[3], cells[4], state));
                     });
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return all;
+        return routes;
     }
 
-    Action action(ControlRequest request, String self) {
-        String done = filled(verb, request, self);
-        String vhost = request.parts().getOrDefault("vhost", "");
+    Action action(ControlRequest request, String localNode) {
+        String expandedVerb = expand(verb, request, localNode);
+        String vhost = request.pathParams().getOrDefault("vhost", "");
         // The default exchange routes by the name of a queue.
-        if (done.equals("publish to") && request.part("exchange").equals("amq.default")) {
-            String queue = field(request, "routing_key");
+        if (expandedVerb.equals("publish to") && request.pathParam("exchange").equals("amq.default")) {
+            String queue = bodyField(request, "routing_key");
             if (!queue.isEmpty()) {
-                return new Action(done, "queue", vhost, queue);
+                return new Action(expandedVerb, "queue", vhost, queue);
             }
         }
         return new Action(
-                verb.equals("{action}") ? VERBS.getOrDefault(done, "act on") : done,
-                filled(kind, request, self),
+                verb.equals("{action}") ? VERBS.getOrDefault(expandedVerb, "act on") : expandedVerb,
+                expand(kind, request, localNode),
                 vhost,
-                filled(name, request, self));
+                expand(name, request, localNode));
     }
 
     List<String> statePath(ControlRequest request) {
         return Stream.of(state.split("/"))
-                .map(each -> filled(each, request, ""))
+                .map(each -> expand(each, request, ""))
                 .toList();
     }
 
-    private static String filled(String template, ControlRequest request, String self) {
+    private static String expand(String template, ControlRequest request, String localNode) {
         return VARIABLE.matcher(template).replaceAll(variable -> {
-            String word = variable.group(1);
-            String value = word.equals("self") ? self : request.parts().get(word);
-            return Matcher.quoteReplacement(value == null ? field(request, word) : value);
+            String variableName = variable.group(1);
+            String value = variableName.equals("self")
+                    ? localNode
+                    : request.pathParams().get(variableName);
+            return Matcher.quoteReplacement(value == null ? bodyField(request, variableName) : value);
         });
     }
 
-    private static String field(ControlRequest request, String name) {
+    private static String bodyField(ControlRequest request, String name) {
         try {
-            return request.body().length > BODY_BYTES_MAX
+            return request.body().length > MAX_BODY_BYTES
                     ? ""
                     : text(Json.parse(request.body()).path(name));
-        } catch (ControlApiException notJson) {
+        } catch (ControlApiException e) {
             return "";
         }
     }

@@ -27,7 +27,7 @@ public final class RequestForwarder {
     }
 
     /** The member of this name. The request is refused unless it runs. */
-    public NodeName running(String name) {
+    public NodeName requireLiveNode(String name) {
         NodeName node = image.nodes().keySet().stream()
                 .filter(each -> each.value().equals(name))
                 .findFirst()
@@ -43,15 +43,15 @@ public final class RequestForwarder {
     }
 
     /** The running members besides this node. */
-    public List<NodeName> others() {
-        return image.liveBesides(cluster.scope().store().localNode());
+    public List<NodeName> otherLiveNodes() {
+        return image.otherLiveNodes(cluster.context().store().localNode());
     }
 
     private boolean isSelf(NodeName node) {
-        return node.equals(cluster.scope().store().localNode());
+        return node.equals(cluster.context().store().localNode());
     }
 
-    public QueuePlacement queue(QueueName name) {
+    public QueuePlacement requireQueue(QueueName name) {
         QueuePlacement queue = image.placement(name);
         if (queue == null) {
             throw new ControlApiException(404, "not_found", "queue " + name + " not found");
@@ -59,7 +59,7 @@ public final class RequestForwarder {
         return queue;
     }
 
-    public NodeName leader(QueuePlacement queue) {
+    public NodeName requireLeader(QueuePlacement queue) {
         NodeName leader = queue.leader();
         if (leader == null || !image.isLive(leader)) {
             throw ControlApiException.badRequest(
@@ -69,18 +69,19 @@ public final class RequestForwarder {
     }
 
     /** Answers here if this is the node. Else that node gets the request's method and body for the path. */
-    public HandlerResponse at(NodeName node, ControlRequest request, String path, Supplier<HandlerResponse> here) {
+    public HandlerResponse handleOrForward(
+            NodeName node, ControlRequest request, String path, Supplier<HandlerResponse> localHandler) {
         if (isSelf(node)) {
-            return here.get();
+            return localHandler.get();
         }
-        HandlerResponse answer = cluster.forward(node, request.method(), path, request.body());
-        if (answer.body() instanceof JsonNode body
+        HandlerResponse response = cluster.forward(node, request.method(), path, request.body());
+        if (response.body() instanceof JsonNode body
                 && body.path("error")
                         .asString("")
                         .equals(ControlApiException.notFound().error())) {
             throw ControlApiException.badRequest(
                     node + " runs an older release, which does not support this operation. Upgrade it first");
         }
-        return answer;
+        return response;
     }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** The parts that all resources share: the running broker, and methods to change definitions. */
 public final class ResourceContext {
     /** leveretctl recognises by this text that the process runs and its broker does not. */
-    public static final String STOPPED = "the broker on this node is stopped";
+    public static final String BROKER_STOPPED_REASON = "the broker on this node is stopped";
 
     private final NodeControl node;
     private final PeerControlClient peers;
@@ -40,7 +40,7 @@ public final class ResourceContext {
         this.peers = peers;
     }
 
-    public DiscoveryClient greetings() {
+    public DiscoveryClient discoveryClient() {
         return new DiscoveryClient(peers);
     }
 
@@ -57,101 +57,102 @@ public final class ResourceContext {
     }
 
     /** The running broker. The request is refused as unavailable when there is none. */
-    public ControlContext scope() {
-        ControlContext scope = node.scope();
-        if (scope == null) {
-            throw ControlApiException.unavailable(STOPPED);
+    public ControlContext context() {
+        ControlContext context = node.context();
+        if (context == null) {
+            throw ControlApiException.unavailable(BROKER_STOPPED_REASON);
         }
-        return scope;
+        return context;
     }
 
     /** What the request's user may do in its vhost. A missing vhost is 404, although nobody has permissions in it. */
-    public PermissionChecker rights(ControlRequest request) {
+    public PermissionChecker permissions(ControlRequest request) {
         if (request.login() != null
-                && scope().store().image().vhost(request.vhost()) == null
+                && context().store().image().vhost(request.vhost()) == null
                 && cluster().image().definitions().vhost(request.vhost()) == null) {
-            throw ControlApiException.noVhost();
+            throw ControlApiException.vhostNotFound();
         }
-        return rightsInCluster(request);
+        return clusterPermissions(request);
     }
 
     /** What the request's user may do, also where its vhost does not exist yet. */
-    public PermissionChecker rightsInCluster(ControlRequest request) {
-        return rightsOf(request.login());
+    public PermissionChecker clusterPermissions(ControlRequest request) {
+        return permissionsOf(request.login());
     }
 
     /** Their checks block while a backend is asked. @param login null for the operator */
-    public PermissionChecker rightsOf(@Nullable Login login) {
+    public PermissionChecker permissionsOf(@Nullable Login login) {
         return login == null
-                ? new PermissionChecker(scope().permissions(), null)
-                : scope().authenticator().rightsOf(login).waiting(Await::result);
+                ? new PermissionChecker(context().permissions(), null)
+                : context().authenticator().checkerFor(login).blocking(Await::result);
     }
 
     /**
      * The request's user as the author of something that runs later; null for the operator.
      *
-     * @param scopes finds what to store of an external backend's rights
+     * @param scopeResolver finds what to store of an external backend's rights
      */
-    public @Nullable Creator creator(ControlRequest request, Function<PermissionChecker, List<String>> scopes) {
+    public @Nullable Creator creator(ControlRequest request, Function<PermissionChecker, List<String>> scopeResolver) {
         Login login = request.login();
         if (login == null) {
             return null;
         }
         List<String> tags = login.account().tags();
-        if (login.hasInternalRights() && tags.isEmpty()) {
+        if (login.hasInternalPermissions() && tags.isEmpty()) {
             return new Creator(login.user());
         }
-        require(Feature.EXTERNAL_AUTHORS);
-        List<String> stored = login.hasInternalRights() ? List.of() : scopes.apply(rightsOf(login));
-        return new Creator(login.user(), new Creator.Grant(login.link().toString(), tags, stored));
+        requireFeature(Feature.EXTERNAL_AUTHORS);
+        List<String> storedScopes =
+                login.hasInternalPermissions() ? List.of() : scopeResolver.apply(permissionsOf(login));
+        return new Creator(login.user(), new Creator.Grant(login.link().toString(), tags, storedScopes));
     }
 
     public ClusterView cluster() {
-        return new ClusterView(scope(), peers);
+        return new ClusterView(context(), peers);
     }
 
     /**
      * Makes a change for the request's user. Without a majority it is refused before it starts, so the client may ask
      * another node.
      */
-    public Outcome change(ControlRequest request, DefinitionChange change) {
-        return Await.outcome(writable().store().submit(change, request.author()));
+    public Outcome submit(ControlRequest request, DefinitionChange change) {
+        return Await.outcome(requireWritable().store().submit(change, request.author()));
     }
 
     /** Makes a change that the broker itself needs, not the user. */
-    public Outcome change(DefinitionChange change) {
-        return Await.outcome(writable().store().submit(change));
+    public Outcome submit(DefinitionChange change) {
+        return Await.outcome(requireWritable().store().submit(change));
     }
 
     /** Makes a change for the request's user, answered as created or changed. */
-    public HandlerResponse put(ControlRequest request, DefinitionChange change) {
-        return HandlerResponse.createdOrDone(change(request, change).kind() == Outcome.Kind.CREATED);
+    public HandlerResponse submitAndRespond(ControlRequest request, DefinitionChange change) {
+        return HandlerResponse.createdOrNoContent(submit(request, change).kind() == Outcome.Kind.CREATED);
     }
 
-    public ControlContext writable() {
-        ControlContext scope = scope();
-        if (!scope.store().hasMajority()) {
+    public ControlContext requireWritable() {
+        ControlContext context = context();
+        if (!context.store().hasMajority()) {
             throw ControlApiException.unavailable(
                     "this node has no majority of the cluster: too many nodes are down or unreachable");
         }
-        return scope;
+        return context;
     }
 
     public VirtualHost vhost(VhostName name) {
-        VirtualHost vhost = Await.result(writable().vhosts().lookUp(name));
+        VirtualHost vhost = Await.result(requireWritable().vhosts().lookUp(name));
         if (vhost == null) {
-            throw ControlApiException.noVhost();
+            throw ControlApiException.vhostNotFound();
         }
         return vhost;
     }
 
     /** The vhost, to declare and delete for the request's user. */
     public VirtualHost vhost(ControlRequest request, VhostName name) {
-        return vhost(name).by(request.author());
+        return vhost(name).asUser(request.author());
     }
 
     /** The image, if it contains the vhost. Otherwise the request is refused. */
-    public ClusterImage imageWith(VhostName vhost) {
+    public ClusterImage requireVhost(VhostName vhost) {
         ClusterImage image = cluster().image();
         if (image.definitions().vhost(vhost) == null) {
             throw ControlApiException.notFound();
@@ -160,17 +161,17 @@ public final class ResourceContext {
     }
 
     /** Returns when the flag is on. Refuses the request while a member is too old for it. */
-    public void require(Feature feature) {
-        if (new FeatureFlags(scope().store().cluster()).isEnabled(feature)) {
+    public void requireFeature(Feature feature) {
+        if (new FeatureFlags(context().store().cluster()).isEnabled(feature)) {
             return;
         }
-        List<NodeName> lacking = new FeatureFlags(cluster().image()).lacking(feature);
-        if (!lacking.isEmpty()) {
+        List<NodeName> outdatedNodes = new FeatureFlags(cluster().image()).nodesLacking(feature);
+        if (!outdatedNodes.isEmpty()) {
             throw ControlApiException.badRequest("the feature flag " + feature.flag() + " is disabled, because "
-                    + lacking
+                    + outdatedNodes
                     + " have not yet run a release that supports it."
                     + " Upgrade them or remove them with forget_cluster_node; it is then enabled" + " automatically");
         }
-        change(FeatureFlags.enabling(feature.flag()));
+        submit(FeatureFlags.changeToEnable(feature.flag()));
     }
 }

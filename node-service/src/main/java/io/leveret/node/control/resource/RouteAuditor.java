@@ -28,10 +28,10 @@ import tools.jackson.databind.JsonNode;
  */
 public final class RouteAuditor {
     private static final Logger LOG = LoggerFactory.getLogger(RouteAuditor.class);
-    private static final Pattern ID = Pattern.compile("[0-9a-f-]{36}");
-    private static final int STATE_BYTES_MAX = 32 << 10;
+    private static final Pattern ENTRY_ID_PATTERN = Pattern.compile("[0-9a-f-]{36}");
+    private static final int MAX_STATE_BYTES = 32 << 10;
     private static final int NOT_FOUND = 404;
-    private static final int FAILED = 500;
+    private static final int INTERNAL_ERROR = 500;
     private static final int UNAVAILABLE = 503;
     private static final JsonNode NOT_STORED = Json.parse(Result.NOT_STORED.getBytes(StandardCharsets.UTF_8));
 
@@ -44,48 +44,48 @@ public final class RouteAuditor {
     }
 
     /** The same routes, with those recorded that {@code recorded-routes.txt} names. */
-    public static Routes of(Routes routes, ResourceContext resources) {
-        RouteAuditor recorder = new RouteAuditor(resources, routes);
-        Map<String, AuditedRoute> table = AuditedRoute.all();
-        return routes.wrapped((name, handler) -> {
+    public static Routes wrap(Routes routes, ResourceContext resources) {
+        RouteAuditor auditor = new RouteAuditor(resources, routes);
+        Map<String, AuditedRoute> table = AuditedRoute.loadAll();
+        return routes.wrapHandlers((name, handler) -> {
             AuditedRoute route = table.get(name);
             return route == null || route.topic().isEmpty()
                     ? handler
-                    : request -> recorder.handle(route, handler, request);
+                    : request -> auditor.handle(route, handler, request);
         });
     }
 
     @SuppressWarnings("IllegalCatch") // the failure is recorded, and thrown again
     private HandlerResponse handle(AuditedRoute route, Routes.Handler handler, ControlRequest request) {
-        ControlContext scope = resources.node().scope();
+        ControlContext context = resources.node().context();
         boolean isDryRun = route.kind().equals("definitions") && request.flag("dry-run");
-        if (scope == null || isDryRun || via(request).equals(Author.NODE)) {
+        if (context == null || isDryRun || via(request).equals(Author.NODE)) {
             return handler.handle(request);
         }
-        Recording recording = new Recording(route, request, scope);
-        HandlerResponse answer;
+        Recording recording = new Recording(route, request, context);
+        HandlerResponse response;
         try {
-            answer = handler.handle(request);
+            response = handler.handle(request);
         } catch (RuntimeException e) {
-            ControlApiException refusal = ControlApiException.in(e);
-            recording.end(
-                    refusal == null ? FAILED : refusal.status(),
-                    refusal == null ? FaultIsolation.reason(e) : refusal.reason());
+            ControlApiException refusal = ControlApiException.fromException(e);
+            recording.finish(
+                    refusal == null ? INTERNAL_ERROR : refusal.status(),
+                    refusal == null ? FaultIsolation.describe(e) : refusal.reason());
             throw e;
         }
-        recording.end(answer.status(), answer.status() < 400 ? "" : reason(answer));
-        return answer;
+        recording.finish(response.status(), response.status() < 400 ? "" : reason(response));
+        return response;
     }
 
-    private static String reason(HandlerResponse answer) {
-        JsonNode reason = Json.MAPPER.valueToTree(answer.body()).path("reason");
+    private static String reason(HandlerResponse response) {
+        JsonNode reason = Json.MAPPER.valueToTree(response.body()).path("reason");
         return reason.isString() ? reason.stringValue() : reason.toString();
     }
 
     private static String via(ControlRequest request) {
-        String given = request.headers().getOrDefault(TimelineEntry.VIA_HEADER, "");
-        if (List.of(Author.PAGE, Author.API, Author.NODE).contains(given)) {
-            return given;
+        String viaHeader = request.headers().getOrDefault(TimelineEntry.VIA_HEADER, "");
+        if (List.of(Author.PAGE, Author.API, Author.NODE).contains(viaHeader)) {
+            return viaHeader;
         }
         return request.login() == null ? Author.CLI : Author.ADMIN;
     }
@@ -95,71 +95,72 @@ public final class RouteAuditor {
         private final AuditedRoute route;
         private final ControlRequest request;
         private final Timeline timeline;
-        private final String self;
-        private final Timeline.EntryPosition stamp;
+        private final String localNode;
+        private final Timeline.EntryPosition entryPosition;
         private final @Nullable JsonNode before;
 
-        Recording(AuditedRoute route, ControlRequest request, ControlContext scope) {
+        Recording(AuditedRoute route, ControlRequest request, ControlContext context) {
             this.route = route;
             this.request = request;
-            this.timeline = scope.timeline();
-            this.self = scope.store().localNode().value();
-            this.stamp = timeline.stamp();
-            this.before = route.state().equals(AuditedRoute.BODY) ? null : state();
+            this.timeline = context.timeline();
+            this.localNode = context.store().localNode().value();
+            this.entryPosition = timeline.nextPosition();
+            this.before = route.state().equals(AuditedRoute.BODY) ? null : captureState();
         }
 
         /** Null if the object does not exist. */
         @SuppressWarnings("IllegalCatch") // an object that cannot be shown must still be changed or deleted
-        private @Nullable JsonNode state() {
+        private @Nullable JsonNode captureState() {
             if (route.state().isEmpty()) {
                 return null;
             }
             try {
-                byte[] json = route.state().equals(AuditedRoute.BODY) ? request.body() : read();
-                return json.length > STATE_BYTES_MAX ? NOT_STORED : Json.parse(json);
+                byte[] json = route.state().equals(AuditedRoute.BODY) ? request.body() : readState();
+                return json.length > MAX_STATE_BYTES ? NOT_STORED : Json.parse(json);
             } catch (RuntimeException e) {
-                ControlApiException refusal = ControlApiException.in(e);
+                ControlApiException refusal = ControlApiException.fromException(e);
                 return refusal != null && refusal.status() <= NOT_FOUND ? null : NOT_STORED;
             }
         }
 
-        private byte[] read() {
+        private byte[] readState() {
             Routes.Match match = routes.find("GET", route.statePath(request));
             Map<String, String> query = Map.of("disable_stats", "true");
-            HandlerResponse answer = match.handler()
+            HandlerResponse response = match.handler()
                     .handle(new ControlRequest(
-                            "GET", match.parts(), query, Map.of(), new byte[0], null, request.memory()));
-            return Json.bytes(Objects.requireNonNull(answer.body()));
+                            "GET", match.pathParams(), query, Map.of(), new byte[0], null, request.memory()));
+            return Json.toBytes(Objects.requireNonNull(response.body()));
         }
 
-        void end(int status, String reason) {
+        void finish(int status, String reason) {
             // Nothing was done, and the caller may try another node.
             if (status == UNAVAILABLE) {
                 return;
             }
-            Throwable fault = FaultIsolation.faultOf(() -> timeline.record(entry(status, reason)));
-            if (fault != null) {
-                LOG.error("the timeline lacks a change, because of an internal error", fault);
+            Throwable failure = FaultIsolation.runCatching(() -> timeline.record(entry(status, reason)));
+            if (failure != null) {
+                LOG.error("the timeline lacks a change, because of an internal error", failure);
             }
         }
 
         private TimelineEntry entry(int status, String reason) {
-            boolean isDone = status < 400;
-            JsonNode after = isDone ? state() : null;
-            String outcome = status < FAILED ? Result.REFUSED : Result.UNKNOWN;
-            Result result = isDone
-                    ? new Result(Result.DONE, passwordNote(after), shown(before), shown(after))
-                    : new Result(outcome, String.valueOf(ParameterRedactor.hiddenIn(reason)), shown(before), null);
+            boolean isSuccess = status < 400;
+            JsonNode after = isSuccess ? captureState() : null;
+            String outcome = status < INTERNAL_ERROR ? Result.REFUSED : Result.UNKNOWN;
+            Result result = isSuccess
+                    ? new Result(Result.DONE, passwordNote(after), toRedactedJson(before), toRedactedJson(after))
+                    : new Result(
+                            outcome, String.valueOf(ParameterRedactor.redact(reason)), toRedactedJson(before), null);
             // Tools repeat their requests, which must not displace real changes.
-            boolean isChange = isDone && (after == null || after.equals(NOT_STORED) || !after.equals(before));
+            boolean isChange = isSuccess && (after == null || after.equals(NOT_STORED) || !after.equals(before));
             String id = request.headers().getOrDefault(TimelineEntry.ID_HEADER, "");
             return new TimelineEntry(
-                    ID.matcher(id).matches() ? id : timeline.newId(),
-                    stamp.order(),
-                    stamp.timeMillis(),
+                    ENTRY_ID_PATTERN.matcher(id).matches() ? id : timeline.newId(),
+                    entryPosition.order(),
+                    entryPosition.timeMillis(),
                     isChange ? route.topic() : TimelineEntry.OPERATIONS,
-                    new Author(request.author(), via(request), self),
-                    route.action(request, self),
+                    new Author(request.author(), via(request), localNode),
+                    route.action(request, localNode),
                     result,
                     List.of());
         }
@@ -174,7 +175,7 @@ public final class RouteAuditor {
         }
     }
 
-    private static @Nullable String shown(@Nullable JsonNode state) {
-        return state == null ? null : Json.MAPPER.writeValueAsString(ParameterRedactor.hiddenIn(Json.value(state)));
+    private static @Nullable String toRedactedJson(@Nullable JsonNode state) {
+        return state == null ? null : Json.MAPPER.writeValueAsString(ParameterRedactor.redact(Json.toValue(state)));
     }
 }

@@ -48,7 +48,7 @@ public record ControlContext(
         QueueDirectory queues,
         Authenticator authenticator,
         Permissions permissions,
-        LocalStatistics figures,
+        LocalStatistics statistics,
         LocalLeaders replicas,
         Thresholds thresholds,
         Connections connections,
@@ -56,9 +56,9 @@ public record ControlContext(
         MessageMoveManager moves,
         BridgeManager bridges,
         ReplicationLinks links,
-        ClusterPairManager pairs,
+        ClusterPairManager pairManager,
         List<ShovelDefinition> staticShovels,
-        VhostInitializer newVhosts,
+        VhostInitializer vhostInitializer,
         Listeners listeners,
         BrokerEvents events,
         Timeline timeline,
@@ -79,30 +79,30 @@ public record ControlContext(
     /** The ports of this node. */
     public interface Listeners {
         /** Those that are open now. */
-        List<ListenerView> open();
+        List<ListenerView> openListeners();
 
-        boolean areSuspended();
+        boolean isSuspended();
 
         /**
          * Closes the ports for AMQP, or opens them again. Connections stay.
          *
          * @throws IllegalStateException when a port is taken
          */
-        void setSuspended(boolean areSuspended);
+        void setSuspended(boolean isSuspended);
     }
 
     /** Sets the limits at which this node raises alarms. */
     public interface Thresholds {
         /** Sets the memory limit as a fraction of the machine's memory. */
-        void memoryFraction(double fraction);
+        void setMemoryLimitFraction(double fraction);
 
-        void memoryBytes(long bytes);
+        void setMemoryLimitBytes(long bytes);
 
         /** Sets the free disk space below which the disk alarm is raised. */
-        void diskBytes(long bytes);
+        void setDiskLimitBytes(long bytes);
 
         /** Sets the disk limit as a fraction, or a multiple, of the machine's memory. */
-        void diskFraction(double fraction);
+        void setDiskLimitFraction(double fraction);
     }
 
     /** The planner that places queues. */
@@ -116,7 +116,7 @@ public record ControlContext(
 
         /** Null if this node has begun no rebalance. */
         @Nullable
-        RebalanceProgress rebalanceProgress(Supplier<ClusterImage> current);
+        RebalanceProgress rebalanceProgress(Supplier<ClusterImage> imageSupplier);
 
         /** What a rebalance would do in this image. */
         RebalancePlan rebalancePlan(ClusterImage image, ToLongFunction<QueueName> weights, boolean movesReplicas);
@@ -129,7 +129,7 @@ public record ControlContext(
          *
          * @return false when nothing was tried, because the node may not lead the queue
          */
-        CompletionStage<Boolean> moveLeader(QueueName queue, NodeName to);
+        CompletionStage<Boolean> moveLeader(QueueName queue, NodeName target);
 
         /** Why the mirrors of some queues cannot be planned, as far as this node plans. */
         Map<QueueName, String> failures();

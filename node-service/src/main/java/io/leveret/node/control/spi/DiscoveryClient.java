@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
 public final class DiscoveryClient {
     public static final String PATH = "node/process/cluster";
     /** A node that is frozen must not hold up the answers of the others for long. */
-    private static final long ANSWER_SECONDS = 5;
+    private static final long RESPONSE_TIMEOUT_SECONDS = 5;
 
     private final PeerControlClient peers;
 
@@ -51,11 +51,13 @@ public final class DiscoveryClient {
             @Nullable String cluster,
             List<String> members,
             @Nullable List<String> features) {
-        public static DiscoveryJson of(DiscoveryResponse greeting, List<String> features) {
+        public static DiscoveryJson of(DiscoveryResponse discoveryResponse, List<String> features) {
             return new DiscoveryJson(
-                    greeting.node().value(),
-                    greeting.clusterId(),
-                    greeting.members().stream().map(MemberAddress::toString).toList(),
+                    discoveryResponse.node().value(),
+                    discoveryResponse.clusterId(),
+                    discoveryResponse.members().stream()
+                            .map(MemberAddress::toString)
+                            .toList(),
                     features);
         }
     }
@@ -64,96 +66,103 @@ public final class DiscoveryClient {
      * Asks one node. The stage completes within some seconds. The cause of its failure is an {@link IllegalStateException}
      * whose message is for operators.
      *
-     * @param control as host:port
+     * @param controlAddress as host:port
      */
-    public CompletableFuture<DiscoveryResponse> ask(String control) {
-        return ask(control, "");
+    public CompletableFuture<DiscoveryResponse> discover(String controlAddress) {
+        return discover(controlAddress, "");
     }
 
-    /** As {@link #ask}, but that node asks a member of its cluster, at the address that it knows. */
-    public CompletableFuture<DiscoveryResponse> askThrough(String control, NodeName member) {
-        return ask(control, "?of=" + PercentEncoding.encode(member.value()));
+    /** As {@link #discover}, but that node asks a member of its cluster, at the address that it knows. */
+    public CompletableFuture<DiscoveryResponse> discoverVia(String controlAddress, NodeName member) {
+        return discover(controlAddress, "?of=" + PercentEncoding.encode(member.value()));
     }
 
-    private CompletableFuture<DiscoveryResponse> ask(String control, String query) {
-        return CompletableFuture.completedFuture(control)
-                .thenCompose(address -> peers.ask(address, "GET", "/" + PATH + query, new byte[0]))
-                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-                .handle((answer, failure) -> {
+    private CompletableFuture<DiscoveryResponse> discover(String controlAddress, String query) {
+        return CompletableFuture.completedFuture(controlAddress)
+                .thenCompose(address -> peers.request(address, "GET", "/" + PATH + query, new byte[0]))
+                .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .handle((response, failure) -> {
                     if (failure != null) {
-                        throw new IllegalStateException(whyUnanswered(control, Causes.unwrap(failure)), failure);
+                        throw new IllegalStateException(
+                                describeFailure(controlAddress, Causes.unwrap(failure)), failure);
                     }
-                    return read(control, answer);
+                    return parseResponse(controlAddress, response);
                 });
     }
 
-    private static String whyUnanswered(String control, Throwable cause) {
+    private static String describeFailure(String controlAddress, Throwable cause) {
         if (cause instanceof IllegalArgumentException) {
-            return Values.invalid("address", control, "host:port");
+            return Values.invalid("address", controlAddress, "host:port");
         }
         return cause instanceof TimeoutException
-                ? Causes.requestFailed(control, Duration.ofSeconds(ANSWER_SECONDS), cause)
+                ? Causes.requestFailed(controlAddress, Duration.ofSeconds(RESPONSE_TIMEOUT_SECONDS), cause)
                 : Causes.describe(cause);
     }
 
     /** Asks a node what its cluster knows of this one. Empty if it does not serve, or does not answer within some seconds. */
-    public CompletableFuture<Optional<MajorityReport>> standing(String control, MemberAddress self, String clusterId) {
-        String path = question("standing", self, clusterId);
-        return CompletableFuture.completedFuture(control)
-                .thenCompose(address -> peers.ask(address, "GET", path, new byte[0]))
-                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-                .thenApply(answer -> Optional.of(answer)
+    public CompletableFuture<Optional<MajorityReport>> fetchMajorityReport(
+            String controlAddress, MemberAddress self, String clusterId) {
+        String path = queryPath("standing", self, clusterId);
+        return CompletableFuture.completedFuture(controlAddress)
+                .thenCompose(address -> peers.request(address, "GET", path, new byte[0]))
+                .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .thenApply(response -> Optional.of(response)
                         .filter(each -> each.status() == HttpServletResponse.SC_OK)
                         .map(each -> Json.convert(Json.parse(each.body()), MajorityReport.class)))
                 .exceptionally(failure -> Optional.empty());
     }
 
     /** Asks a node in any state what it knows of this one. Empty if it does not answer within some seconds. */
-    public CompletableFuture<Optional<PeerStartupReport>> opinion(
-            String control, MemberAddress self, String clusterId) {
-        return CompletableFuture.completedFuture(control)
-                .thenCompose(address -> peers.ask(address, "GET", question("opinion", self, clusterId), new byte[0]))
-                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-                .thenApply(answer -> Optional.of(
-                        answer.status() == HttpServletResponse.SC_OK
-                                ? Json.convert(Json.parse(answer.body()), PeerStartupReport.class)
-                                : PeerStartupReport.none(clusterId)))
+    public CompletableFuture<Optional<PeerStartupReport>> fetchPeerReport(
+            String controlAddress, MemberAddress self, String clusterId) {
+        return CompletableFuture.completedFuture(controlAddress)
+                .thenCompose(
+                        address -> peers.request(address, "GET", queryPath("opinion", self, clusterId), new byte[0]))
+                .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .thenApply(response -> Optional.of(
+                        response.status() == HttpServletResponse.SC_OK
+                                ? Json.convert(Json.parse(response.body()), PeerStartupReport.class)
+                                : PeerStartupReport.placeholder(clusterId)))
                 .exceptionally(failure -> Optional.empty());
     }
 
     /** As sync_queue on that node. Completes within some seconds, and never fails. */
-    public CompletableFuture<Boolean> synchronise(String control, QueueName queue) {
+    public CompletableFuture<Boolean> synchronise(String controlAddress, QueueName queue) {
         String path = PercentEncoding.path("queues", queue.vhost().value(), queue.value(), "actions");
-        return CompletableFuture.completedFuture(control)
-                .thenCompose(
-                        address -> peers.ask(address, "POST", path, Json.bytes(Map.of("action", QueueAction.SYNC))))
-                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-                .handle((answer, failure) -> failure == null);
+        return CompletableFuture.completedFuture(controlAddress)
+                .thenCompose(address ->
+                        peers.request(address, "POST", path, Json.toBytes(Map.of("action", QueueAction.SYNC))))
+                .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .handle((response, failure) -> failure == null);
     }
 
-    private static String question(String about, MemberAddress self, String clusterId) {
-        return PercentEncoding.path("node", "process", about, self.name().value()) + "?cluster=" + clusterId
+    private static String queryPath(String endpoint, MemberAddress self, String clusterId) {
+        return PercentEncoding.path("node", "process", endpoint, self.name().value()) + "?cluster=" + clusterId
                 + "&control=" + PercentEncoding.encode(self.control());
     }
 
-    private static DiscoveryResponse read(String control, PeerControlClient.PeerControlResponse answer) {
-        if (answer.status() == HttpServletResponse.SC_UNAUTHORIZED) {
-            throw new IllegalStateException(control + " refused this node (HTTP 401): the cluster secrets differ, or"
-                    + " the clocks are more than a minute apart");
+    private static DiscoveryResponse parseResponse(
+            String controlAddress, PeerControlClient.PeerControlResponse response) {
+        if (response.status() == HttpServletResponse.SC_UNAUTHORIZED) {
+            throw new IllegalStateException(
+                    controlAddress + " refused this node (HTTP 401): the cluster secrets differ, or"
+                            + " the clocks are more than a minute apart");
         }
-        JsonNode json = Json.parse(answer.body());
-        if (answer.status() != HttpServletResponse.SC_OK) {
-            throw new IllegalStateException(control + " returned HTTP " + answer.status() + ": "
+        JsonNode json = Json.parse(response.body());
+        if (response.status() != HttpServletResponse.SC_OK) {
+            throw new IllegalStateException(controlAddress + " returned HTTP " + response.status() + ": "
                     + json.path("reason").asString("no reason given"));
         }
-        DiscoveryJson body = Json.convert(json, DiscoveryJson.class);
-        List<String> unknown = Feature.unknown(Objects.requireNonNullElse(body.features(), List.of()));
-        if (!unknown.isEmpty()) {
-            throw new IllegalStateException(Feature.refusal("the cluster of " + body.node(), unknown));
+        DiscoveryJson discoveryJson = Json.convert(json, DiscoveryJson.class);
+        List<String> unknownFeatures =
+                Feature.unknownFlags(Objects.requireNonNullElse(discoveryJson.features(), List.of()));
+        if (!unknownFeatures.isEmpty()) {
+            throw new IllegalStateException(
+                    Feature.unsupportedMessage("the cluster of " + discoveryJson.node(), unknownFeatures));
         }
         return new DiscoveryResponse(
-                new NodeName(body.node()),
-                body.cluster(),
-                body.members().stream().map(MemberAddress::parse).toList());
+                new NodeName(discoveryJson.node()),
+                discoveryJson.cluster(),
+                discoveryJson.members().stream().map(MemberAddress::parse).toList());
     }
 }

@@ -7,17 +7,17 @@ import java.util.List;
  * The current certificates of a listener with TLS.
  *
  * @param file the file with the certificate chain, or the key store
- * @param expire the expiry time of each certificate in the chain, the node's own first
- * @param authoritiesFile empty when clients need no certificate
+ * @param expiryTimes the expiry time of each certificate in the chain, the node's own first
+ * @param caFile empty when clients need no certificate
  */
 public record ListenerCertificates(
         String protocol,
         String address,
         int port,
         String file,
-        List<Instant> expire,
-        String authoritiesFile,
-        List<Instant> authoritiesExpire) {
+        List<Instant> expiryTimes,
+        String caFile,
+        List<Instant> caExpiryTimes) {
 
     /** Reads the files. */
     @FunctionalInterface
@@ -30,7 +30,7 @@ public record ListenerCertificates(
 
     /** Whether one of the certificates expires before the given time. */
     public boolean isExpiringBy(Instant time) {
-        return expire.stream().anyMatch(each -> !each.isAfter(time))
-                || authoritiesExpire.stream().anyMatch(each -> !each.isAfter(time));
+        return expiryTimes.stream().anyMatch(each -> !each.isAfter(time))
+                || caExpiryTimes.stream().anyMatch(each -> !each.isAfter(time));
     }
 }

@@ -27,16 +27,16 @@ public interface LocalLeaders {
      * Stops the synchronisation. Mirrors keep what they have received. @return false when this node does not lead the
      * queue
      */
-    CompletionStage<Boolean> cancelSynchronising(QueueName queue);
+    CompletionStage<Boolean> cancelSync(QueueName queue);
 
     /** Follows the next message to its confirm, for some seconds at most. Fails when this node does not lead the queue. */
     CompletionStage<MessageTrace> traceNext(QueueName queue);
 
     /** The state of a queue's mirrors, and of a leader that lacks messages; empty when this node does not lead the queue. */
-    CompletionStage<Map<NodeName, MirrorProgress>> mirrors(QueueName queue);
+    CompletionStage<Map<NodeName, MirrorProgress>> mirrorProgress(QueueName queue);
 
     /** Reads messages without taking them. Fails when this node does not have the leadership of the cursor. */
-    CompletionStage<QueuePage> page(QueuePage.Cursor from);
+    CompletionStage<QueuePage> readPage(QueuePage.Cursor cursor);
 
     /** Appends saved messages. Fails when this node does not lead the queue in the epoch of the placement. */
     CompletionStage<RestorePage.Progress> restore(QueuePlacement queue, RestorePage page);
@@ -46,7 +46,7 @@ public interface LocalLeaders {
 
     /** The event loop that runs the queue on this node; null if the node has no copy. */
     @Nullable
-    SerialExecutor loop(QueuePlacement queue);
+    SerialExecutor eventLoop(QueuePlacement queue);
 
     /** The copies on this node, of leaders and mirrors, that are broken or have lost messages. */
     List<QueueFault> faults();

@@ -19,13 +19,13 @@ public interface MemberControl {
      *
      * @throws IllegalStateException when it neither belongs to a cluster nor looks for one
      */
-    DiscoveryResponse greeting();
+    DiscoveryResponse discoveryResponse();
 
     /** What this process knows of the members, in any state. */
-    KnownMembers known();
+    KnownMembers knownMembers();
 
     /** The feature flags that a node must know to join this one. */
-    List<String> features();
+    List<String> requiredFeatures();
 
     /** What a reset does about the cluster, and about the messages that no other node has. */
     enum ResetMode {
@@ -40,32 +40,32 @@ public interface MemberControl {
     /**
      * The outcome of a reset.
      *
-     * @param deleted the queues that the remaining cluster has lost, because they were not mirrored
+     * @param deletedQueues the queues that the remaining cluster has lost, because they were not mirrored
      */
-    record ResetResult(List<QueueName> deleted, List<SetAsideQueue> setAside) {}
+    record ResetResult(List<QueueName> deletedQueues, List<SetAsideQueue> setAside) {}
 
     /**
      * Takes this node out of its cluster, and empties it.
      *
      * @throws IllegalStateException when the broker is not stopped, or the node cannot leave; it keeps its data then
      */
-    ResetResult reset(ResetMode how);
+    ResetResult reset(ResetMode mode);
 
     /**
      * Resets this node, so that its next start joins the cluster of another one.
      *
-     * @param control the control address of that node, as host:port
+     * @param controlAddress the control address of that node, as host:port
      * @return as {@link #reset}; empty when this node is a member already, and nothing has changed
      * @throws IllegalStateException as {@link #reset}, or when the other node does not answer
      */
-    Optional<ResetResult> join(String control, ResetMode how);
+    Optional<ResetResult> join(String controlAddress, ResetMode mode);
 
     /**
      * Takes the members and their addresses from another node, for the next start.
      *
      * @throws IllegalStateException when the broker is not stopped, or that node does not know this one as a member
      */
-    void updateMembers(String control);
+    void updateMembers(String controlAddress);
 
     /**
      * The metadata on the disk of this node.
@@ -82,24 +82,24 @@ public interface MemberControl {
      *
      * @throws IllegalStateException says what stands in the way
      */
-    void rename(NodeName to);
+    void rename(NodeName newName);
 
     /**
-     * A node that counts this one as a member has asked for {@link #standing} or {@link #opinionOf}.
+     * A node that counts this one as a member has asked for {@link #majorityReport} or {@link #peerReport}.
      *
-     * @param control its address, as host:port; null if it does not say
+     * @param controlAddress its address, as host:port; null if it does not say
      */
-    void calledBy(NodeName node, String clusterId, @Nullable String control);
+    void onPeerRequest(NodeName node, String clusterId, @Nullable String controlAddress);
 
     /**
      * What this node's cluster knows of another node.
      *
      * @throws IllegalStateException when this node does not serve with a majority
      */
-    MajorityReport standing(NodeName asking);
+    MajorityReport majorityReport(NodeName requester);
 
     /** What this process knows of another node, in any state. */
-    PeerStartupReport opinionOf(NodeName asking);
+    PeerStartupReport peerReport(NodeName requester);
 
     /** The report of this node's last forced start, or of its last return after one. */
     ForceBootReport forceBootReport();

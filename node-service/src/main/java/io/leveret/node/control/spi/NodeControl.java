@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public interface NodeControl {
     /** The parts of the running broker; null while it is stopped, starting or stopping. */
     @Nullable
-    ControlContext scope();
+    ControlContext context();
 
     /** {@code starting}, {@code running}, {@code paused}, {@code stopping}, {@code leaving} or {@code stopped}. */
     String state();
@@ -31,7 +31,7 @@ public interface NodeControl {
     void forceBoot();
 
     /** How this process enters and leaves a cluster. */
-    MemberControl member();
+    MemberControl memberControl();
 
     /** The messages that this node has set aside. */
     SetAsideStore setAside();

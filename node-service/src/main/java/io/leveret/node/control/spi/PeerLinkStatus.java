@@ -9,11 +9,11 @@ public interface PeerLinkStatus {
     boolean isConnected(NodeName peer);
 
     /** The live nodes whose link has been disconnected for longer than a reconnect takes, or keeps breaking. */
-    Set<NodeName> broken();
+    Set<NodeName> brokenPeers();
 
     /** Whether this node has links to a majority of the voters, ignoring brief interruptions. */
     boolean reachesMajority();
 
-    /** Whether a publisher or consumer on this node uses a queue whose leader is on a {@link #broken} link. */
-    boolean areClientsAffected();
+    /** Whether a publisher or consumer on this node uses a queue whose leader is on a {@link #brokenPeers} link. */
+    boolean hasAffectedClients();
 }

@@ -27,9 +27,10 @@ public record VhostInitializer(@Nullable String queueType, VhostDefaults default
     /**
      * The changes that follow the creation of the vhost.
      *
-     * @param exists a user who exists gets only the permissions
+     * @param userExists a user who exists gets only the permissions
      */
-    public List<DefinitionChange> changes(VhostName vhost, Predicate<UserName> exists, Randomness randomness) {
+    public List<DefinitionChange> initialChanges(
+            VhostName vhost, Predicate<UserName> userExists, Randomness randomness) {
         List<DefinitionChange> changes = new ArrayList<>();
         if (queueType != null) {
             changes.add(new DefinitionChange.SetVhostSettings(vhost, new VhostSettings(false, queueType)));
@@ -39,14 +40,14 @@ public record VhostInitializer(@Nullable String queueType, VhostDefaults default
             changes.add(new DefinitionChange.PutParameter(
                     new ParameterDefinition(vhost, "vhost-limits", "limits", limits, null)));
         }
-        defaults.operatorPolicies(vhost).forEach(each -> changes.add(new DefinitionChange.PutOperatorPolicy(each)));
-        for (VhostDefaults.User each : defaults.users(vhost)) {
-            UserName name = each.permission().user();
-            if (!exists.test(name)) {
+        defaults.operatorPolicies(vhost).forEach(policy -> changes.add(new DefinitionChange.PutOperatorPolicy(policy)));
+        for (VhostDefaults.User user : defaults.users(vhost)) {
+            UserName name = user.permission().user();
+            if (!userExists.test(name)) {
                 changes.add(new DefinitionChange.PutUser(new UserDefinition(
-                        name, hash(each.password(), randomness), PasswordHash.SHA_256, each.tags())));
+                        name, hash(user.password(), randomness), PasswordHash.SHA_256, user.tags())));
             }
-            changes.add(new DefinitionChange.PutPermission(each.permission()));
+            changes.add(new DefinitionChange.PutPermission(user.permission()));
         }
         return changes;
     }

@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  * <p>One command changes a node and all its queues. Every running node reports that, under the same id. Planned moves and
  * synchronisations take many commands, which only time joins into one event. So a single node reports those.
  *
- * <p>Pure. One thread. Bound: the queues that moved or synchronised within {@link #BURST_MILLIS_MAX}.
+ * <p>Pure. One thread. Bound: the queues that moved or synchronised within {@link #MAX_BURST_MILLIS}.
  */
 final class ClusterEventDetector {
     static final long QUIET_MILLIS = 5_000;
-    static final long BURST_MILLIS_MAX = 300_000;
+    static final long MAX_BURST_MILLIS = 300_000;
 
     /** A command of the metadata, as it was applied. */
     record AppliedCommand(ClusterDelta delta, ClusterImage before, ClusterImage after, long timeMillis) {}
@@ -46,33 +46,33 @@ final class ClusterEventDetector {
     private record Key(ClusterEvent kind, NodeName node) {}
 
     private static final class Burst {
-        final Event first;
-        final long beginMillis;
+        final Event firstEvent;
+        final long startMillis;
         final Map<QueueName, Effect> queues = new HashMap<>();
         long lastMillis;
 
-        Burst(Event first, long beginMillis) {
-            this.first = first;
-            this.beginMillis = beginMillis;
+        Burst(Event firstEvent, long startMillis) {
+            this.firstEvent = firstEvent;
+            this.startMillis = startMillis;
         }
     }
 
     private final NodeName self;
     private final long boot;
-    private final LongUnaryOperator orders;
+    private final LongUnaryOperator orderAssigner;
     private final Map<Key, Burst> bursts = new LinkedHashMap<>();
 
-    /** @param orders gives the order of an event that begins at a time */
-    ClusterEventDetector(NodeName self, long boot, LongUnaryOperator orders) {
+    /** @param orderAssigner gives the order of an event that begins at a time */
+    ClusterEventDetector(NodeName self, long boot, LongUnaryOperator orderAssigner) {
         this.self = self;
         this.boot = boot;
-        this.orders = orders;
+        this.orderAssigner = orderAssigner;
     }
 
     /** Whether a command may be part of an event. Declarations and deletions are not. */
-    static boolean mayMatter(ClusterDelta delta) {
+    static boolean isRelevant(ClusterDelta delta) {
         return !delta.nodes().isEmpty()
-                || delta.placements().stream().anyMatch(each -> each.before() != null && each.after() != null);
+                || delta.placements().stream().anyMatch(change -> change.before() != null && change.after() != null);
     }
 
     /**
@@ -80,43 +80,48 @@ final class ClusterEventDetector {
      *
      * @param nowMillis of a monotonic clock
      */
-    List<Event> of(AppliedCommand step, long nowMillis) {
+    List<Event> onCommand(AppliedCommand command, long nowMillis) {
         // A node that starts, or was cut off, catches up with commands of which it does not know the time.
-        if (!isRunningIn(step.before()) && !isRunningIn(step.after())) {
+        if (!isRunningIn(command.before()) && !isRunningIn(command.after())) {
             return List.of();
         }
-        if (step.delta().nodes().isEmpty()) {
-            collect(step, nowMillis);
+        if (command.delta().nodes().isEmpty()) {
+            addToBursts(command, nowMillis);
             return List.of();
         }
         List<Event> events = new ArrayList<>();
-        for (NodeName node : new TreeSet<>(step.delta().nodes())) {
-            ClusterEvent kind = change(step.before().node(node), step.after().node(node));
+        for (NodeName node : new TreeSet<>(command.delta().nodes())) {
+            ClusterEvent kind = classifyNodeChange(
+                    command.before().node(node), command.after().node(node));
             if (kind != null) {
-                events.add(event(step, kind, node, List.of()));
+                events.add(createEvent(command, kind, node, List.of()));
             }
         }
         Map<QueueName, Effect> queues = new HashMap<>();
-        step.delta().promotions().forEach(each -> queues.put(each.queue(), effect(each)));
-        step.delta().definitions().queuesDeleted().forEach(each -> queues.put(each.name(), Effect.DELETED));
-        queues.keySet().removeIf(each -> !isLasting(step.before(), each));
+        command.delta().promotions().forEach(promotion -> queues.put(promotion.queue(), effectOf(promotion)));
+        command.delta().definitions().queuesDeleted().forEach(queue -> queues.put(queue.name(), Effect.DELETED));
+        queues.keySet().removeIf(queue -> !isLongLived(command.before(), queue));
         if (!queues.isEmpty() && !events.isEmpty()) {
             NodeName node = events.get(0).node();
-            boolean isRecovery = step.after().isLive(node)
-                    && step.delta().promotions().stream()
-                            .allMatch(each -> each.from() == null || node.equals(each.to()));
-            events.add(event(
-                    step, isRecovery ? ClusterEvent.RECOVERY : ClusterEvent.FAILOVER, node, QueueSets.of(queues)));
+            boolean isRecovery = command.after().isLive(node)
+                    && command.delta().promotions().stream()
+                            .allMatch(promotion -> promotion.from() == null || node.equals(promotion.to()));
+            events.add(createEvent(
+                    command,
+                    isRecovery ? ClusterEvent.RECOVERY : ClusterEvent.FAILOVER,
+                    node,
+                    QueueSets.summarise(queues)));
         }
         return events;
     }
 
     private boolean isRunningIn(ClusterImage image) {
-        ClusterNode own = image.node(self);
-        return own != null && own.isLive() && own.boot() == boot;
+        ClusterNode localNode = image.node(self);
+        return localNode != null && localNode.isLive() && localNode.boot() == boot;
     }
 
-    private static @Nullable ClusterEvent change(@Nullable ClusterNode before, @Nullable ClusterNode after) {
+    private static @Nullable ClusterEvent classifyNodeChange(
+            @Nullable ClusterNode before, @Nullable ClusterNode after) {
         if (after == null) {
             return before == null ? null : ClusterEvent.REMOVED;
         } else if (before == null) {
@@ -129,7 +134,7 @@ final class ClusterEventDetector {
         return before.boot() == after.boot() ? null : ClusterEvent.RESTARTED;
     }
 
-    private static Effect effect(Promotion promotion) {
+    private static Effect effectOf(Promotion promotion) {
         return switch (promotion.kind()) {
             case CLEAN -> Effect.PROMOTED;
             case RECOVERED -> Effect.RECOVERED;
@@ -140,7 +145,7 @@ final class ClusterEventDetector {
         };
     }
 
-    private static boolean isLasting(ClusterImage image, QueueName name) {
+    private static boolean isLongLived(ClusterImage image, QueueName name) {
         QueueDefinition queue = image.definitions().queue(name);
         return queue != null
                 && !TemporaryQueues.includes(
@@ -148,72 +153,75 @@ final class ClusterEventDetector {
     }
 
     /** The data directory is part of the id, because another cluster has the same indexes. */
-    private Event event(AppliedCommand step, ClusterEvent kind, NodeName node, List<QueueSet> queues) {
-        ClusterNode known = step.after().node(node) == null
-                ? step.before().node(node)
-                : step.after().node(node);
+    private Event createEvent(AppliedCommand command, ClusterEvent kind, NodeName node, List<QueueSet> queues) {
+        ClusterNode recordedNode = command.after().node(node) == null
+                ? command.before().node(node)
+                : command.after().node(node);
         String identity = String.join(
                 " ",
-                step.after().generation() + "." + step.after().index(),
+                command.after().generation() + "." + command.after().index(),
                 kind.word(),
                 node.value(),
-                known == null ? "" : known.storeId() + "." + known.boot());
+                recordedNode == null ? "" : recordedNode.storeId() + "." + recordedNode.boot());
         String id = UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8))
                 .toString();
-        return new Event(id, orders.applyAsLong(step.timeMillis()), step.timeMillis(), kind, node, queues);
+        return new Event(id, orderAssigner.applyAsLong(command.timeMillis()), command.timeMillis(), kind, node, queues);
     }
 
-    private void collect(AppliedCommand step, long nowMillis) {
-        Map<Key, Map<QueueName, Effect>> found = new LinkedHashMap<>();
-        for (Promotion each : step.delta().promotions()) {
-            NodeName node = each.from() == null ? each.to() : each.from();
+    private void addToBursts(AppliedCommand command, long nowMillis) {
+        Map<Key, Map<QueueName, Effect>> effectsByKey = new LinkedHashMap<>();
+        for (Promotion promotion : command.delta().promotions()) {
+            NodeName node = promotion.from() == null ? promotion.to() : promotion.from();
             if (node != null) {
-                found.computeIfAbsent(new Key(kind(each), node), key -> new HashMap<>())
-                        .put(each.queue(), effect(each));
+                effectsByKey
+                        .computeIfAbsent(new Key(eventKindOf(promotion), node), key -> new HashMap<>())
+                        .put(promotion.queue(), effectOf(promotion));
             }
         }
-        for (ClusterDelta.PlacementChange each : step.delta().placements()) {
-            if (each.before() != null && each.after() != null) {
-                findMirrors(each.before(), each.after(), found);
+        for (ClusterDelta.PlacementChange change : command.delta().placements()) {
+            if (change.before() != null && change.after() != null) {
+                collectMirrorChanges(change.before(), change.after(), effectsByKey);
             }
         }
-        found.forEach((key, queues) -> {
-            if (self.equals(reporter(step.after(), key.node()))) {
+        effectsByKey.forEach((key, queues) -> {
+            if (self.equals(chooseReporter(command.after(), key.node()))) {
                 Burst burst = bursts.computeIfAbsent(
-                        key, absent -> new Burst(event(step, key.kind(), key.node(), List.of()), nowMillis));
+                        key, newKey -> new Burst(createEvent(command, key.kind(), key.node(), List.of()), nowMillis));
                 burst.queues.putAll(queues);
                 burst.lastMillis = nowMillis;
             }
         });
     }
 
-    private static ClusterEvent kind(Promotion promotion) {
+    private static ClusterEvent eventKindOf(Promotion promotion) {
         if (promotion.kind() == Promotion.Kind.MOVED) {
             return ClusterEvent.HANDOVER;
         }
         return promotion.from() == null ? ClusterEvent.RECOVERY : ClusterEvent.FAILOVER;
     }
 
-    private static void findMirrors(
-            QueuePlacement before, QueuePlacement after, Map<Key, Map<QueueName, Effect>> found) {
-        for (Replica each : after.replicas()) {
-            if (each.isInSync() && !before.isInSync(each.node()) && !after.isLedBy(each.node())) {
-                found.computeIfAbsent(new Key(ClusterEvent.SYNC, each.node()), key -> new HashMap<>())
+    private static void collectMirrorChanges(
+            QueuePlacement before, QueuePlacement after, Map<Key, Map<QueueName, Effect>> effectsByKey) {
+        for (Replica replica : after.replicas()) {
+            if (replica.isInSync() && !before.isInSync(replica.node()) && !after.isLedBy(replica.node())) {
+                effectsByKey
+                        .computeIfAbsent(new Key(ClusterEvent.SYNC, replica.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.SYNCHRONISED);
             }
             // A former mirror is merged at once, while the messages may be on the former leader.
-            if (before.isAbandoned(each.node()) && after.abandoned().isEmpty()) {
-                found.computeIfAbsent(new Key(ClusterEvent.MERGE, each.node()), key -> new HashMap<>())
+            if (before.isAbandoned(replica.node()) && after.abandoned().isEmpty()) {
+                effectsByKey
+                        .computeIfAbsent(new Key(ClusterEvent.MERGE, replica.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.MERGED);
             }
         }
     }
 
     /** The node that started last, because a rolling upgrade has reached it first. If possible not the subject, which may be stopping. */
-    private static @Nullable NodeName reporter(ClusterImage image, NodeName subject) {
+    private static @Nullable NodeName chooseReporter(ClusterImage image, NodeName subject) {
         return image.nodes().values().stream()
                 .filter(ClusterNode::isLive)
-                .max(Comparator.comparing((ClusterNode each) -> !each.name().equals(subject))
+                .max(Comparator.comparing((ClusterNode node) -> !node.name().equals(subject))
                         .thenComparingLong(ClusterNode::upSince))
                 .map(ClusterNode::name)
                 .orElse(null);
@@ -224,22 +232,22 @@ final class ClusterEventDetector {
     }
 
     /** Ends the bursts that have paused, or have lasted too long. Queues that are gone by now do not count. */
-    List<Event> ended(ClusterImage image, long nowMillis) {
+    List<Event> drainFinishedBursts(ClusterImage image, long nowMillis) {
         List<Event> events = new ArrayList<>();
         for (Key key : List.copyOf(bursts.keySet())) {
             Burst burst = Objects.requireNonNull(bursts.get(key));
-            if (nowMillis >= burst.lastMillis + QUIET_MILLIS || nowMillis >= burst.beginMillis + BURST_MILLIS_MAX) {
+            if (nowMillis >= burst.lastMillis + QUIET_MILLIS || nowMillis >= burst.startMillis + MAX_BURST_MILLIS) {
                 bursts.remove(key);
-                burst.queues.keySet().removeIf(each -> !isLasting(image, each));
+                burst.queues.keySet().removeIf(queue -> !isLongLived(image, queue));
                 if (!burst.queues.isEmpty()) {
-                    Event first = burst.first;
+                    Event firstEvent = burst.firstEvent;
                     events.add(new Event(
-                            first.id(),
-                            first.order(),
-                            first.timeMillis(),
-                            first.kind(),
-                            first.node(),
-                            QueueSets.of(burst.queues)));
+                            firstEvent.id(),
+                            firstEvent.order(),
+                            firstEvent.timeMillis(),
+                            firstEvent.kind(),
+                            firstEvent.node(),
+                            QueueSets.summarise(burst.queues)));
                 }
             }
         }

@@ -34,20 +34,20 @@ import org.slf4j.LoggerFactory;
 /**
  * This node's copy of the timeline: see docs/operating/timeline.md. It is not in the Raft log, so it also takes entries without a
  * majority, and none of its faults reaches the broker. Any thread. A worker does everything for the threads that must not block.
- * Bound: {@link TimelineLog}, and {@link #WAITING_MAX} tasks.
+ * Bound: {@link TimelineLog}, and {@link #MAX_QUEUED_TASKS} tasks.
  */
 public final class Timeline implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
-    private static final int WAITING_MAX = 10_000;
-    private static final long PUSH_MILLIS_MAX = 1_000;
-    private static final long PULL_EVERY_MILLIS = 10_000;
-    private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int MAX_QUEUED_TASKS = 10_000;
+    private static final long PUSH_TIMEOUT_MILLIS = 1_000;
+    private static final long PULL_INTERVAL_MILLIS = 10_000;
+    private static final long MIN_STEP_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int ID_BYTES = 16;
 
-    /** @param cluster the id of the cluster, which keeps out the entries of a node that has joined another one */
+    /** @param clusterId the id of the cluster, which keeps out the entries of a node that has joined another one */
     public record Dependencies(
             Path file,
-            String cluster,
+            String clusterId,
             MetadataStore store,
             PeerControlClient peers,
             NodeClock clock,
@@ -56,94 +56,102 @@ public final class Timeline implements AutoCloseable {
     /** The place of an entry in the timeline, which it gets before its action has any effect. */
     public record EntryPosition(long order, long timeMillis) {}
 
-    private final Dependencies with;
+    private final Dependencies dependencies;
     private final MetadataStore store;
     private final TimelineLog log = new TimelineLog();
-    private final Queue<Runnable> tasks = new ArrayBlockingQueue<>(WAITING_MAX);
-    private final String run;
+    private final Queue<Runnable> tasks = new ArrayBlockingQueue<>(MAX_QUEUED_TASKS);
+    private final String cursorPrefix;
     private final TimelineFile file;
     private final TimelinePeers peers;
-    private final ClusterEventDetector events;
+    private final ClusterEventDetector eventDetector;
     private final Worker worker;
 
     // Owned by the worker.
-    private long pullMillis;
-    private long saveMillis;
+    private long nextPullMillis;
+    private long nextSaveMillis;
 
     /** Reads the file. The store must not have started. */
-    public Timeline(Dependencies with, FaultHandler faults) {
-        this.with = with;
-        this.store = with.store();
-        this.run = newId() + ":";
-        this.file = new TimelineFile(with.file(), log);
-        this.peers = new TimelinePeers(store, with.peers());
-        this.events = new ClusterEventDetector(store.localNode(), store.boot(), log::nextOrder);
-        this.pullMillis = nowMillis() + PULL_EVERY_MILLIS;
-        this.saveMillis = nowMillis();
+    public Timeline(Dependencies dependencies, FaultHandler faultHandler) {
+        this.dependencies = dependencies;
+        this.store = dependencies.store();
+        this.cursorPrefix = newId() + ":";
+        this.file = new TimelineFile(dependencies.file(), log);
+        this.peers = new TimelinePeers(store, dependencies.peers());
+        this.eventDetector = new ClusterEventDetector(store.localNode(), store.boot(), log::nextOrder);
+        this.nextPullMillis = nowMillis() + PULL_INTERVAL_MILLIS;
+        this.nextSaveMillis = nowMillis();
         file.load();
-        this.worker = Worker.start("timeline", this::step, faults);
+        this.worker = Worker.start("timeline", this::step, faultHandler);
         store.addListener(new MetadataObserver());
     }
 
-    public EntryPosition stamp() {
-        long time = with.clock().currentTimeMillis();
+    public EntryPosition nextPosition() {
+        long time = dependencies.clock().currentTimeMillis();
         return new EntryPosition(log.nextOrder(time), time);
     }
 
     public String newId() {
         byte[] bytes = new byte[ID_BYTES];
-        with.randomness().fill(bytes);
+        dependencies.randomness().fill(bytes);
         return UUID.nameUUIDFromBytes(bytes).toString();
     }
 
     /** Adds an entry, and blocks until the running nodes have it, for a second at most. */
     public void record(TimelineEntry entry) {
         log.add(entry);
-        worker.ring();
+        worker.wakeUp();
         try {
-            peers.push(with.cluster(), List.of(entry)).get(PUSH_MILLIS_MAX, TimeUnit.MILLISECONDS);
+            peers.push(dependencies.clusterId(), List.of(entry)).get(PUSH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("a node did not take an entry of the timeline, and will pull it: {}", e.toString());
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
         }
     }
 
     /** Records a change of settings that this node has made by itself. Blocks as {@link #record} does. */
-    public void changed(Action action) {
-        EntryPosition at = stamp();
-        Result done = new Result(Result.DONE, null, null, null);
+    public void recordSettingsChange(Action action) {
+        EntryPosition position = nextPosition();
+        Result result = new Result(Result.DONE, null, null, null);
         record(new TimelineEntry(
-                newId(), at.order(), at.timeMillis(), TimelineEntry.SETTINGS, itself(), action, done, List.of()));
+                newId(),
+                position.order(),
+                position.timeMillis(),
+                TimelineEntry.SETTINGS,
+                localAuthor(),
+                action,
+                result,
+                List.of()));
     }
 
     /** Records that this node stops as planned. Blocks as {@link #record} does. */
-    public void stopping() {
-        record(event(newId(), stamp(), ClusterEvent.STOPPING, store.localNode(), List.of()));
+    public void recordStopping() {
+        record(toEntry(newId(), nextPosition(), ClusterEvent.STOPPING, store.localNode(), List.of()));
     }
 
     /** Records an alarm of this node. Never blocks. */
-    public void alarm(ClusterEvent kind) {
-        long time = with.clock().currentTimeMillis();
-        later(() -> {
-            EntryPosition at = new EntryPosition(log.nextOrder(time), time);
-            share(List.of(event(newId(), at, kind, store.localNode(), List.of())));
+    public void recordAlarm(ClusterEvent kind) {
+        long time = dependencies.clock().currentTimeMillis();
+        enqueue(() -> {
+            EntryPosition position = new EntryPosition(log.nextOrder(time), time);
+            addAndPush(List.of(toEntry(newId(), position, kind, store.localNode(), List.of())));
         });
     }
 
     /** Takes the entries of another node. */
-    public void take(TimelinePage page) {
-        if (page.cluster().equals(with.cluster()) && !page.entries().isEmpty()) {
+    public void merge(TimelinePage page) {
+        if (page.cluster().equals(dependencies.clusterId()) && !page.entries().isEmpty()) {
             page.entries().forEach(log::add);
-            worker.ring();
+            worker.wakeUp();
         }
     }
 
     /** @param cursor the {@link TimelinePage#next} of the page before, or anything else for the first page */
-    public TimelinePage after(String cursor) {
-        String number = cursor.startsWith(run) ? cursor.substring(run.length()) : "";
-        TimelineLog.Slice slice = log.after(number.matches("[0-9]{1,18}") ? Long.parseLong(number) : 0);
-        return new TimelinePage(with.cluster(), slice.entries(), run + slice.last(), slice.hasMore());
+    public TimelinePage pageAfter(String cursor) {
+        String sequence = cursor.startsWith(cursorPrefix) ? cursor.substring(cursorPrefix.length()) : "";
+        TimelineLog.Slice slice = log.readAfter(sequence.matches("[0-9]{1,18}") ? Long.parseLong(sequence) : 0);
+        return new TimelinePage(
+                dependencies.clusterId(), slice.entries(), cursorPrefix + slice.last(), slice.hasMore());
     }
 
     public List<TimelineEntry> newestFirst() {
@@ -151,113 +159,114 @@ public final class Timeline implements AutoCloseable {
     }
 
     /** The tasks only pile up while the disk hangs, and the other nodes record the same events. */
-    private void later(Runnable task) {
+    private void enqueue(Runnable task) {
         if (tasks.offer(task)) {
-            worker.ring();
+            worker.wakeUp();
         }
     }
 
     /** Runs on the thread that applies the metadata. */
     private final class MetadataObserver implements MetadataListener {
-        private ClusterImage last = store.cluster();
+        private ClusterImage previousImage = store.cluster();
 
         @Override
-        public void changed(ClusterDelta delta, ClusterImage image) {
-            if (ClusterEventDetector.mayMatter(delta)) {
-                ClusterEventDetector.AppliedCommand step = new ClusterEventDetector.AppliedCommand(
-                        delta, last, image, with.clock().currentTimeMillis());
-                later(() -> follow(step));
+        public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
+            if (ClusterEventDetector.isRelevant(delta)) {
+                ClusterEventDetector.AppliedCommand appliedCommand = new ClusterEventDetector.AppliedCommand(
+                        delta, previousImage, image, dependencies.clock().currentTimeMillis());
+                enqueue(() -> processCommand(appliedCommand));
             }
-            last = image;
+            previousImage = image;
         }
     }
 
-    private void follow(ClusterEventDetector.AppliedCommand step) {
-        List<ClusterEventDetector.Event> found = events.of(step, nowMillis());
-        report(found);
-        if (!found.isEmpty()) {
+    private void processCommand(ClusterEventDetector.AppliedCommand appliedCommand) {
+        List<ClusterEventDetector.Event> detectedEvents = eventDetector.onCommand(appliedCommand, nowMillis());
+        recordEvents(detectedEvents);
+        if (!detectedEvents.isEmpty()) {
             // This node, or another one, may have been away.
-            pullMillis = nowMillis();
+            nextPullMillis = nowMillis();
         }
     }
 
-    private void report(List<ClusterEventDetector.Event> found) {
-        share(found.stream()
-                .map(each -> event(
-                        each.id(),
-                        new EntryPosition(each.order(), each.timeMillis()),
-                        each.kind(),
-                        each.node(),
-                        each.queues()))
+    private void recordEvents(List<ClusterEventDetector.Event> detectedEvents) {
+        addAndPush(detectedEvents.stream()
+                .map(event -> toEntry(
+                        event.id(),
+                        new EntryPosition(event.order(), event.timeMillis()),
+                        event.kind(),
+                        event.node(),
+                        event.queues()))
                 .toList());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a node that misses the push pulls the entries
-    private void share(List<TimelineEntry> entries) {
+    private void addAndPush(List<TimelineEntry> entries) {
         if (!entries.isEmpty()) {
             entries.forEach(log::add);
-            peers.push(with.cluster(), entries);
+            peers.push(dependencies.clusterId(), entries);
         }
     }
 
-    private TimelineEntry event(String id, EntryPosition at, ClusterEvent kind, NodeName node, List<QueueSet> queues) {
+    private TimelineEntry toEntry(
+            String id, EntryPosition position, ClusterEvent kind, NodeName node, List<QueueSet> queues) {
         return new TimelineEntry(
                 id,
-                at.order(),
-                at.timeMillis(),
+                position.order(),
+                position.timeMillis(),
                 TimelineEntry.CLUSTER,
-                itself(),
+                localAuthor(),
                 new Action(kind.word(), "node", "", node.value()),
                 new Result(Result.DONE, null, null, null),
                 queues);
     }
 
-    private Author itself() {
+    private Author localAuthor() {
         return new Author("", Author.NODE, store.localNode().value());
     }
 
     private long step() {
         runTasks();
-        contained(() -> {
+        runIsolated(() -> {
             long now = nowMillis();
-            report(events.ended(store.cluster(), now));
-            if (now >= pullMillis) {
-                pullMillis = now + PULL_EVERY_MILLIS;
+            recordEvents(eventDetector.drainFinishedBursts(store.cluster(), now));
+            if (now >= nextPullMillis) {
+                nextPullMillis = now + PULL_INTERVAL_MILLIS;
                 pull();
             }
-            if (now >= saveMillis) {
+            if (now >= nextSaveMillis) {
                 file.save();
-                saveMillis = file.isFailing() ? now + PULL_EVERY_MILLIS : now;
+                nextSaveMillis = file.isFailing() ? now + PULL_INTERVAL_MILLIS : now;
             }
         });
-        return events.isCollecting()
-                ? BUSY_NANOS
-                : Math.max(BUSY_NANOS, TimeUnit.MILLISECONDS.toNanos(pullMillis - nowMillis()));
+        return eventDetector.isCollecting()
+                ? MIN_STEP_DELAY_NANOS
+                : Math.max(MIN_STEP_DELAY_NANOS, TimeUnit.MILLISECONDS.toNanos(nextPullMillis - nowMillis()));
     }
 
     /** Before this process is up, its metadata may name nodes that have left long ago. */
     private void pull() {
-        ClusterNode own = store.cluster().node(store.localNode());
-        if (own != null && own.boot() == store.boot()) {
-            peers.pull(this::take);
+        ClusterNode localNode = store.cluster().node(store.localNode());
+        if (localNode != null && localNode.boot() == store.boot()) {
+            peers.pull(this::merge);
         }
     }
 
     private void runTasks() {
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-            contained(task);
+            runIsolated(task);
         }
     }
 
-    private static void contained(Runnable work) {
-        Throwable fault = FaultIsolation.faultOf(work);
-        if (fault != null) {
-            LOG.error("the timeline may lack an entry, because of an internal error", fault);
+    private static void runIsolated(Runnable task) {
+        Throwable failure = FaultIsolation.runCatching(task);
+        if (failure != null) {
+            LOG.error("the timeline may lack an entry, because of an internal error", failure);
         }
     }
 
     private long nowMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(with.clock().nanoTime());
+        return TimeUnit.NANOSECONDS.toMillis(dependencies.clock().nanoTime());
     }
 
     /** Stores what is left. */
@@ -265,8 +274,8 @@ public final class Timeline implements AutoCloseable {
     public void close() {
         worker.close();
         runTasks();
-        contained(() -> {
-            report(events.ended(store.cluster(), Long.MAX_VALUE));
+        runIsolated(() -> {
+            recordEvents(eventDetector.drainFinishedBursts(store.cluster(), Long.MAX_VALUE));
             file.save();
         });
     }

@@ -22,19 +22,19 @@ import tools.jackson.core.JacksonException;
 
 /**
  * Keeps a log on disk: see docs/internals/formats.md. The other nodes have the same entries, so a corrupt line is skipped, and
- * a write that fails is repeated. One thread, which it blocks. Bound: {@link #BYTES_MAX} on disk, and one page more.
+ * a write that fails is repeated. One thread, which it blocks. Bound: {@link #MAX_BYTES} on disk, and one page more.
  */
 final class TimelineFile {
     private static final Logger LOG = LoggerFactory.getLogger(TimelineFile.class);
 
     /** Twice what the three topics hold, so that the file is seldom rewritten. */
-    static final int BYTES_MAX = 6 * TimelineLog.BYTES_MAX;
+    static final int MAX_BYTES = 6 * TimelineLog.MAX_BYTES;
 
     private static final int CHECKSUM_CHARS = 8;
 
     private final Path path;
     private final TimelineLog log;
-    private long written;
+    private long lastSavedSequence;
     private boolean isCorrupt;
     private boolean isFailing;
 
@@ -46,9 +46,9 @@ final class TimelineFile {
     /** Adds the stored entries to the log, which must be empty. */
     void load() {
         try (InputStream in = Files.newInputStream(path)) {
-            String text = new String(in.readNBytes(2 * BYTES_MAX), StandardCharsets.UTF_8);
+            String text = new String(in.readNBytes(2 * MAX_BYTES), StandardCharsets.UTF_8);
             isCorrupt = !text.isEmpty() && !text.endsWith("\n");
-            text.lines().forEach(this::take);
+            text.lines().forEach(this::loadLine);
             if (isCorrupt) {
                 LOG.warn("{} has corrupt lines, which are skipped. The other nodes have copies of them", path);
             }
@@ -63,13 +63,13 @@ final class TimelineFile {
         }
         TimelineLog.Slice slice;
         do {
-            slice = log.after(written);
-            written = slice.last();
+            slice = log.readAfter(lastSavedSequence);
+            lastSavedSequence = slice.last();
         } while (slice.hasMore());
     }
 
-    private void take(String line) {
-        TimelineEntry entry = entry(line);
+    private void loadLine(String line) {
+        TimelineEntry entry = parseLine(line);
         if (entry == null) {
             isCorrupt = true;
         } else {
@@ -77,7 +77,7 @@ final class TimelineFile {
         }
     }
 
-    private static @Nullable TimelineEntry entry(String line) {
+    private static @Nullable TimelineEntry parseLine(String line) {
         if (line.length() <= CHECKSUM_CHARS) {
             return null;
         }
@@ -92,15 +92,14 @@ final class TimelineFile {
     /** Writes what the log has taken since the last call. */
     void save() {
         try {
-            TimelineLog.Slice slice = log.after(written);
+            TimelineLog.Slice slice = log.readAfter(lastSavedSequence);
             if (slice.entries().isEmpty() && !isCorrupt) {
                 return;
             }
-            boolean isAppended =
-                    !isCorrupt && !slice.hasMore() && (!Files.exists(path) || Files.size(path) < BYTES_MAX);
+            boolean canAppend = !isCorrupt && !slice.hasMore() && (!Files.exists(path) || Files.size(path) < MAX_BYTES);
             // A write that fails may leave half a line.
             isCorrupt = true;
-            if (isAppended) {
+            if (canAppend) {
                 append(slice);
             } else {
                 rewrite();
@@ -125,28 +124,28 @@ final class TimelineFile {
     private void append(TimelineLog.Slice slice) throws IOException {
         Files.write(
                 path,
-                lines(slice.entries()),
+                encodeLines(slice.entries()),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND,
                 StandardOpenOption.DSYNC);
-        written = slice.last();
+        lastSavedSequence = slice.last();
     }
 
     private void rewrite() throws IOException {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        ByteArrayOutputStream buffer = new ByteArrayOutputStream();
         TimelineLog.Slice slice = new TimelineLog.Slice(List.of(), 0, true);
         while (slice.hasMore()) {
-            slice = log.after(slice.last());
-            all.writeBytes(lines(slice.entries()));
+            slice = log.readAfter(slice.last());
+            buffer.writeBytes(encodeLines(slice.entries()));
         }
-        new AtomicFile(path).write(all.toByteArray());
-        written = slice.last();
+        new AtomicFile(path).write(buffer.toByteArray());
+        lastSavedSequence = slice.last();
     }
 
-    private static byte[] lines(List<TimelineEntry> entries) {
+    private static byte[] encodeLines(List<TimelineEntry> entries) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (TimelineEntry each : entries) {
-            byte[] json = Json.bytes(each);
+        for (TimelineEntry entry : entries) {
+            byte[] json = Json.toBytes(entry);
             out.writeBytes((checksum(json) + " ").getBytes(StandardCharsets.UTF_8));
             out.writeBytes(json);
             out.write('\n');

@@ -14,35 +14,35 @@ import java.util.TreeSet;
 
 /**
  * The entries that a node has. Two logs that got the same entries have the same, in whatever order they came. Pure. Any thread.
- * Bound: {@link #ENTRIES_MAX} and {@link #BYTES_MAX} for each topic.
+ * Bound: {@link #MAX_ENTRIES} and {@link #MAX_BYTES} for each topic.
  */
 final class TimelineLog {
-    static final int ENTRIES_MAX = 2_000;
+    static final int MAX_ENTRIES = 2_000;
 
     /** As JSON. */
-    static final int BYTES_MAX = 2 << 20;
+    static final int MAX_BYTES = 2 << 20;
 
     private static final int PAGE_BYTES = 256 << 10;
 
     private static final Comparator<TimelineEntry> ORDER = Comparator.comparingLong(TimelineEntry::order)
             .thenComparing(TimelineEntry::id)
-            .thenComparing(each -> each.author().node());
+            .thenComparing(entry -> entry.author().node());
 
-    /** @param number counts the entries that this log has taken */
-    private record StoredEntry(TimelineEntry entry, long number, int bytes) {}
+    /** @param sequence counts the entries that this log has taken */
+    private record StoredEntry(TimelineEntry entry, long sequence, int bytes) {}
 
     /** @param last the number of the last entry in it, or the one that was asked for */
     record Slice(List<TimelineEntry> entries, long last, boolean hasMore) {}
 
     private static final class Topic {
-        final NavigableSet<StoredEntry> held = new TreeSet<>(Comparator.comparing(StoredEntry::entry, ORDER));
+        final NavigableSet<StoredEntry> entries = new TreeSet<>(Comparator.comparing(StoredEntry::entry, ORDER));
         long bytes;
     }
 
     private final Map<String, StoredEntry> byId = new HashMap<>();
-    private final NavigableMap<Long, StoredEntry> byNumber = new TreeMap<>();
+    private final NavigableMap<Long, StoredEntry> bySequence = new TreeMap<>();
     private final Map<String, Topic> topics = new HashMap<>();
-    private long lastNumber;
+    private long lastSequence;
     private long lastOrder;
 
     /** The order of an entry that begins now. It follows all known entries, even those of a clock that is ahead. */
@@ -53,22 +53,22 @@ final class TimelineLog {
 
     /** Several nodes record the same event. The version that sorts first stays. */
     synchronized void add(TimelineEntry entry) {
-        StoredEntry known = byId.get(entry.id());
-        if (known != null) {
-            if (ORDER.compare(known.entry(), entry) <= 0) {
+        StoredEntry existing = byId.get(entry.id());
+        if (existing != null) {
+            if (ORDER.compare(existing.entry(), entry) <= 0) {
                 return;
             }
-            remove(known);
+            remove(existing);
         }
         lastOrder = Math.max(lastOrder, entry.order());
-        StoredEntry held = new StoredEntry(entry, ++lastNumber, Json.bytes(entry).length);
+        StoredEntry stored = new StoredEntry(entry, ++lastSequence, Json.toBytes(entry).length);
         Topic topic = topic(entry);
-        byId.put(entry.id(), held);
-        byNumber.put(held.number(), held);
-        topic.held.add(held);
-        topic.bytes += held.bytes();
-        while (topic.held.size() > ENTRIES_MAX || topic.bytes > BYTES_MAX) {
-            remove(topic.held.first());
+        byId.put(entry.id(), stored);
+        bySequence.put(stored.sequence(), stored);
+        topic.entries.add(stored);
+        topic.bytes += stored.bytes();
+        while (topic.entries.size() > MAX_ENTRIES || topic.bytes > MAX_BYTES) {
+            remove(topic.entries.first());
         }
     }
 
@@ -76,26 +76,26 @@ final class TimelineLog {
         return topics.computeIfAbsent(entry.topic(), name -> new Topic());
     }
 
-    private void remove(StoredEntry held) {
-        Topic topic = topic(held.entry());
-        byId.remove(held.entry().id());
-        byNumber.remove(held.number());
-        topic.held.remove(held);
-        topic.bytes -= held.bytes();
+    private void remove(StoredEntry stored) {
+        Topic topic = topic(stored.entry());
+        byId.remove(stored.entry().id());
+        bySequence.remove(stored.sequence());
+        topic.entries.remove(stored);
+        topic.bytes -= stored.bytes();
     }
 
     /** A page of the entries that were taken after the one with this number. */
-    synchronized Slice after(long number) {
+    synchronized Slice readAfter(long sequence) {
         List<TimelineEntry> entries = new ArrayList<>();
-        long last = number;
+        long last = sequence;
         int bytes = 0;
-        for (StoredEntry each : byNumber.tailMap(number, false).values()) {
+        for (StoredEntry entry : bySequence.tailMap(sequence, false).values()) {
             if (bytes >= PAGE_BYTES) {
                 return new Slice(entries, last, true);
             }
-            entries.add(each.entry());
-            last = each.number();
-            bytes += each.bytes();
+            entries.add(entry.entry());
+            last = entry.sequence();
+            bytes += entry.bytes();
         }
         return new Slice(entries, last, false);
     }

@@ -28,7 +28,7 @@ final class TimelinePeers {
     private final MetadataStore store;
     private final PeerControlClient peers;
     private final Map<NodeName, String> cursors = new ConcurrentHashMap<>();
-    private final Set<NodeName> pulling = ConcurrentHashMap.newKeySet();
+    private final Set<NodeName> pullsInFlight = ConcurrentHashMap.newKeySet();
 
     TimelinePeers(MetadataStore store, PeerControlClient peers) {
         this.store = store;
@@ -36,20 +36,20 @@ final class TimelinePeers {
     }
 
     /** Completes when all running nodes have answered or failed. */
-    CompletableFuture<?> push(String cluster, List<TimelineEntry> entries) {
-        byte[] body = Json.bytes(new TimelinePage(cluster, entries, "", false));
-        return CompletableFuture.allOf(store.cluster().liveBesides(store.localNode()).stream()
+    CompletableFuture<?> push(String clusterId, List<TimelineEntry> entries) {
+        byte[] body = Json.toBytes(new TimelinePage(clusterId, entries, "", false));
+        return CompletableFuture.allOf(store.cluster().otherLiveNodes(store.localNode()).stream()
                 .map(node ->
-                        peers.ask(store.cluster(), node, "POST", PATH, body).toCompletableFuture())
+                        peers.request(store.cluster(), node, "POST", PATH, body).toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
     }
 
     /** Begins to fetch what is new from each running node. */
-    void pull(Consumer<TimelinePage> taker) {
-        for (NodeName node : store.cluster().liveBesides(store.localNode())) {
-            if (pulling.add(node)) {
-                pull(node, taker).whenComplete((isDone, failure) -> {
-                    pulling.remove(node);
+    void pull(Consumer<TimelinePage> pageConsumer) {
+        for (NodeName node : store.cluster().otherLiveNodes(store.localNode())) {
+            if (pullsInFlight.add(node)) {
+                pull(node, pageConsumer).whenComplete((isDone, failure) -> {
+                    pullsInFlight.remove(node);
                     if (failure != null) {
                         LOG.debug("the timeline of {} cannot be read: {}", node, failure.toString());
                     }
@@ -58,16 +58,16 @@ final class TimelinePeers {
         }
     }
 
-    private CompletionStage<Boolean> pull(NodeName node, Consumer<TimelinePage> taker) {
+    private CompletionStage<Boolean> pull(NodeName node, Consumer<TimelinePage> pageConsumer) {
         String path = PATH + "?after=" + PercentEncoding.encode(cursors.getOrDefault(node, ""));
-        return peers.ask(store.cluster(), node, "GET", path, new byte[0]).thenCompose(answer -> {
-            if (answer.status() != 200) {
+        return peers.request(store.cluster(), node, "GET", path, new byte[0]).thenCompose(response -> {
+            if (response.status() != 200) {
                 return CompletableFuture.completedFuture(false);
             }
-            TimelinePage page = Json.MAPPER.readValue(answer.body(), TimelinePage.class);
-            taker.accept(page);
+            TimelinePage page = Json.MAPPER.readValue(response.body(), TimelinePage.class);
+            pageConsumer.accept(page);
             cursors.put(node, page.next());
-            return page.hasMore() ? pull(node, taker) : CompletableFuture.completedFuture(true);
+            return page.hasMore() ? pull(node, pageConsumer) : CompletableFuture.completedFuture(true);
         });
     }
 }

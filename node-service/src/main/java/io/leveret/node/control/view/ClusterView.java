@@ -49,15 +49,15 @@ import tools.jackson.databind.JsonNode;
 /** The cluster as this node sees it: the metadata, and the reports of the nodes that are up. */
 public final class ClusterView {
     /** A node that does not answer within this time is left out of a list. */
-    private static final long REPORT_MILLIS_MAX = 3_000;
+    private static final long REPORT_TIMEOUT_MILLIS = 3_000;
     /** A list may be out of date by this much, so that it does not fail. */
-    private static final long UP_TO_DATE_MILLIS_MAX = 1_000;
+    private static final long METADATA_TIMEOUT_MILLIS = 1_000;
 
-    private final ControlContext scope;
+    private final ControlContext context;
     private final PeerControlClient peers;
 
-    public ClusterView(ControlContext scope, PeerControlClient peers) {
-        this.scope = scope;
+    public ClusterView(ControlContext context, PeerControlClient peers) {
+        this.context = context;
         this.peers = peers;
     }
 
@@ -75,30 +75,30 @@ public final class ClusterView {
         }
 
         /** Each sample repeats about twelve figures, so this many make an answer of some 25 MB. */
-        private static final int LISTED_SAMPLES_MAX = 50_000;
+        private static final int MAX_LISTED_SAMPLES = 50_000;
 
         /** For a list: as {@link #withSamples(ControlRequest)}, but without the windows that would make it too large. */
-        public Selection withSamples(ControlRequest request, int objects) {
-            Map<Window.Figures, Window> fitting =
+        public Selection withSamples(ControlRequest request, int objectCount) {
+            Map<Window.Figures, Window> allowedWindows =
                     new HashMap<>(withSamples(request).windows());
-            fitting.values().removeIf(window -> (long) objects * window.samples() > LISTED_SAMPLES_MAX);
-            return new Selection(vhost, queue, fitting);
+            allowedWindows.values().removeIf(window -> (long) objectCount * window.samples() > MAX_LISTED_SAMPLES);
+            return new Selection(vhost, queue, allowedWindows);
         }
 
         /** The same queues, with the earlier values that the query asks for. */
         public Selection withSamples(ControlRequest request) {
-            Map<Window.Figures, Window> wanted = new EnumMap<>(Window.Figures.class);
-            for (Window.Figures figures : Window.Figures.values()) {
+            Map<Window.Figures, Window> requestedWindows = new EnumMap<>(Window.Figures.class);
+            for (Window.Figures metricGroup : Window.Figures.values()) {
                 try {
-                    Window window = Window.in(request.query(), figures);
+                    Window window = Window.in(request.query(), metricGroup);
                     if (window != null) {
-                        wanted.put(figures, window);
+                        requestedWindows.put(metricGroup, window);
                     }
                 } catch (IllegalArgumentException e) {
                     throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
                 }
             }
-            return new Selection(vhost, queue, wanted);
+            return new Selection(vhost, queue, requestedWindows);
         }
 
         boolean contains(QueueFault fault) {
@@ -107,7 +107,7 @@ public final class ClusterView {
                     : queue.equals(QueueName.of(fault.vhost(), fault.name()));
         }
 
-        Collection<QueuePlacement> of(ClusterImage image) {
+        Collection<QueuePlacement> placementsIn(ClusterImage image) {
             if (queue != null) {
                 QueuePlacement placement = image.placement(queue);
                 return placement == null ? List.of() : List.of(placement);
@@ -116,139 +116,140 @@ public final class ClusterView {
         }
     }
 
-    public ControlContext scope() {
-        return scope;
+    public ControlContext context() {
+        return context;
     }
 
     /** The metadata. It is up to date if that is quick, else it is what this node has applied. */
     public ClusterImage image() {
-        if (!scope.store().hasMajority()) {
+        if (!context.store().hasMajority()) {
             // Nobody would answer, and a page that shows the incident asks many times.
-            return scope.store().cluster();
+            return context.store().cluster();
         }
         try {
-            return scope.store()
+            return context.store()
                     .clusterUpToDate()
                     .toCompletableFuture()
-                    .get(UP_TO_DATE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+                    .get(METADATA_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            return scope.store().cluster();
+            return context.store().cluster();
         } catch (InterruptedException e) {
-            Interruption.keep();
-            return scope.store().cluster();
+            Interruption.restore();
+            return context.store().cluster();
         }
     }
 
     /** The policy matchers of a vhost. */
-    public static PolicyMatcher policies(ClusterImage image, VhostName vhost) {
+    public static PolicyMatcher policyMatcher(ClusterImage image, VhostName vhost) {
         return new PolicyMatcher(
                 image.definitions().policies(vhost).values(),
                 image.definitions().operatorPolicies(vhost).values());
     }
 
     /** The report of this node alone. */
-    public CompletableFuture<NodeReport> local(Set<Part> parts, Selection selection) {
+    public CompletableFuture<NodeReport> localReport(Set<Part> parts, Selection selection) {
         if (parts.contains(Part.TOTALS)) {
-            Set<Part> all = new HashSet<>(parts);
-            all.remove(Part.TOTALS);
+            Set<Part> expandedParts = new HashSet<>(parts);
+            expandedParts.remove(Part.TOTALS);
             // The totals do not need the exchanges. But nobody else reads them regularly, for their rates.
-            all.addAll(Set.of(Part.QUEUES, Part.CONNECTIONS, Part.CHANNELS, Part.EXCHANGES));
-            return local(all, selection).thenApply(Totals::summed);
+            expandedParts.addAll(Set.of(Part.QUEUES, Part.CONNECTIONS, Part.CHANNELS, Part.EXCHANGES));
+            return localReport(expandedParts, selection).thenApply(Totals::summarize);
         }
         if (!parts.contains(Part.QUEUES)) {
-            return read(parts, List.of(), selection);
+            return buildReport(parts, List.of(), selection);
         }
         boolean isAll = selection.equals(Selection.ALL);
-        QueueReportCache recent = scope.figures().recentQueues();
-        List<QueueReport> kept = isAll && parts.contains(Part.RECENT) ? recent.get() : null;
+        QueueReportCache cache = context.statistics().queueReportCache();
+        List<QueueReport> cachedReports = isAll && parts.contains(Part.RECENT) ? cache.get() : null;
         List<QueueFault> faults = faults(selection);
-        Collection<QueuePlacement> asked =
-                kept == null ? selection.of(scope.store().cluster()) : List.of();
-        return read(parts, asked, selection).thenApply(report -> {
-            List<QueueReport> queues = kept == null ? Objects.requireNonNull(report.queues()) : kept;
-            if (isAll && kept == null) {
-                recent.keep(queues);
+        Collection<QueuePlacement> placements =
+                cachedReports == null ? selection.placementsIn(context.store().cluster()) : List.of();
+        return buildReport(parts, placements, selection).thenApply(report -> {
+            List<QueueReport> queues = cachedReports == null ? Objects.requireNonNull(report.queues()) : cachedReports;
+            if (isAll && cachedReports == null) {
+                cache.update(queues);
             }
             return report.withQueues(parts.contains(Part.BY_VHOST) ? Totals.byVhost(queues) : queues, faults);
         });
     }
 
     /** The report of this node about some queues, with the faults of all. */
-    public CompletableFuture<NodeReport> local(Collection<QueuePlacement> queues) {
+    public CompletableFuture<NodeReport> localReport(Collection<QueuePlacement> queues) {
         List<QueueFault> faults = faults(Selection.ALL);
-        return read(Set.of(Part.QUEUES), queues, Selection.ALL)
+        return buildReport(Set.of(Part.QUEUES), queues, Selection.ALL)
                 .thenApply(report -> report.withQueues(Objects.requireNonNull(report.queues()), faults));
     }
 
-    private CompletableFuture<NodeReport> read(
+    private CompletableFuture<NodeReport> buildReport(
             Set<Part> parts, Collection<QueuePlacement> queues, Selection selection) {
-        ClusterImage image = scope.store().cluster();
-        NodeName self = scope.store().localNode();
-        List<QueueName> led = queues.stream()
+        ClusterImage image = context.store().cluster();
+        NodeName self = context.store().localNode();
+        List<QueueName> localLeaders = queues.stream()
                 .filter(placement -> placement.isLedBy(self))
                 .map(QueuePlacement::queue)
                 .toList();
-        Set<String> owners = led.stream()
+        Set<String> owners = localLeaders.stream()
                 .map(queue -> image.definitions().owner(queue))
                 .filter(Objects::nonNull)
                 .map(QueueOwner::toString)
                 .collect(Collectors.toSet());
-        return scope.figures()
-                .report(parts, led, owners, selection.queue, selection.windows)
+        return context.statistics()
+                .report(parts, localLeaders, owners, selection.queue, selection.windows)
                 .thenApply(report -> report.withLinks(linkReport()))
                 .toCompletableFuture();
     }
 
     private LinkReport linkReport() {
-        PeerLinkStatus links = scope.peerLinks();
+        PeerLinkStatus links = context.peerLinks();
         return new LinkReport(
-                links.broken().stream().map(NodeName::value).sorted().toList(),
-                links.reachesMajority() && !scope.listeners().areSuspended());
+                links.brokenPeers().stream().map(NodeName::value).sorted().toList(),
+                links.reachesMajority() && !context.listeners().isSuspended());
     }
 
     private List<QueueFault> faults(Selection selection) {
-        Stream<QueueFault> ofPlacement = scope.planner().failures().entrySet().stream()
-                .map(each -> new QueueFault(
-                        each.getKey().vhost().value(), each.getKey().value(), false, false, each.getValue(), true));
-        return Stream.concat(scope.replicas().faults().stream(), ofPlacement)
+        Stream<QueueFault> placementFailures = context.planner().failures().entrySet().stream()
+                .map(entry -> new QueueFault(
+                        entry.getKey().vhost().value(), entry.getKey().value(), false, false, entry.getValue(), true));
+        return Stream.concat(context.replicas().faults().stream(), placementFailures)
                 .filter(selection::contains)
                 .toList();
     }
 
     /** The reports of all live nodes, without those that do not answer. */
     public List<NodeReport> reports(Set<Part> parts, Selection selection) {
-        return ofLiveNodes(local(parts, selection), node -> remote(node, parts, selection));
+        return collectFromLiveNodes(localReport(parts, selection), node -> fetchReport(node, parts, selection));
     }
 
     /**
      * The answers of all live nodes to a question about their queues, without those that do not answer.
      *
-     * @param own the answer of this node
+     * @param local the answer of this node
      */
-    public <T> List<T> answers(CompletableFuture<T> own, String path, Object question, Class<T> type) {
-        byte[] body = Json.bytes(question);
-        return ofLiveNodes(
-                own, node -> query(node, "POST", path, body, response -> Json.MAPPER.readValue(response, type)));
+    public <T> List<T> queryAll(CompletableFuture<T> local, String path, Object request, Class<T> type) {
+        byte[] body = Json.toBytes(request);
+        return collectFromLiveNodes(
+                local, node -> query(node, "POST", path, body, response -> Json.MAPPER.readValue(response, type)));
     }
 
     /** Sends a read-only request. Completes with null unless the response has status 200. */
     <T> CompletableFuture<@Nullable T> query(
             NodeName node, String method, String path, byte[] body, Function<byte[], T> parser) {
-        return new PeerQueries(scope, peers)
+        return new PeerQueries(context, peers)
                 .send(node, method, path, body)
                 .<@Nullable T>thenApply(response -> response == null ? null : parser.apply(response));
     }
 
-    private <T> List<T> ofLiveNodes(CompletableFuture<T> own, Function<NodeName, CompletableFuture<@Nullable T>> ask) {
-        List<CompletableFuture<@Nullable T>> asked = new ArrayList<>();
-        asked.add(own.thenApply(answer -> answer));
-        others().forEach(node -> asked.add(ask.apply(node)));
-        return answered(asked, REPORT_MILLIS_MAX).stream()
+    private <T> List<T> collectFromLiveNodes(
+            CompletableFuture<T> local, Function<NodeName, CompletableFuture<@Nullable T>> sender) {
+        List<CompletableFuture<@Nullable T>> futures = new ArrayList<>();
+        futures.add(local.thenApply(response -> response));
+        otherLiveNodes().forEach(node -> futures.add(sender.apply(node)));
+        return awaitResponses(futures, REPORT_TIMEOUT_MILLIS).stream()
                 .filter(Objects::nonNull)
                 .toList();
     }
 
-    private CompletableFuture<@Nullable NodeReport> remote(NodeName node, Set<Part> parts, Selection selection) {
+    private CompletableFuture<@Nullable NodeReport> fetchReport(NodeName node, Set<Part> parts, Selection selection) {
         String query = "?parts="
                 + parts.stream()
                         .map(part -> part.name().toLowerCase(Locale.ROOT))
@@ -260,9 +261,9 @@ public final class ClusterView {
         if (selection.queue != null) {
             query += "&queue=" + PercentEncoding.encode(selection.queue.value());
         }
-        for (var each : selection.windows.entrySet()) {
-            query += "&" + each.getKey().age() + "=" + each.getValue().ageSeconds();
-            query += "&" + each.getKey().interval() + "=" + each.getValue().everySeconds();
+        for (var entry : selection.windows.entrySet()) {
+            query += "&" + entry.getKey().age() + "=" + entry.getValue().ageSeconds();
+            query += "&" + entry.getKey().interval() + "=" + entry.getValue().everySeconds();
         }
         return query(
                 node,
@@ -273,82 +274,83 @@ public final class ClusterView {
     }
 
     /** The answers to several requests, in the same order. Null for those that fail or take too long. */
-    static <T> List<@Nullable T> answered(List<CompletableFuture<@Nullable T>> asked, long timeoutMillis) {
-        List<@Nullable T> answers = new ArrayList<>();
+    static <T> List<@Nullable T> awaitResponses(List<CompletableFuture<@Nullable T>> futures, long timeoutMillis) {
+        List<@Nullable T> responses = new ArrayList<>();
         try {
-            CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).get(timeoutMillis, TimeUnit.MILLISECONDS);
+            CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                    .get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             // The answers that have arrived are used.
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
         }
-        for (CompletableFuture<@Nullable T> one : asked) {
-            answers.add(one.isDone() && !one.isCompletedExceptionally() ? one.join() : null);
+        for (CompletableFuture<@Nullable T> future : futures) {
+            responses.add(future.isDone() && !future.isCompletedExceptionally() ? future.join() : null);
         }
-        return answers;
+        return responses;
     }
 
     /** Forwards a request to the node that can process it. */
     public HandlerResponse forward(NodeName node, String method, String path, byte[] body) {
-        PeerControlClient.PeerControlResponse answer =
-                Await.result(peers.ask(scope.store().cluster(), node, method, path, body));
-        return answer.body().length == 0
-                ? new HandlerResponse(answer.status(), null, Map.of())
-                : new HandlerResponse(answer.status(), Json.parse(answer.body()), Map.of());
+        PeerControlClient.PeerControlResponse response =
+                Await.result(peers.request(context.store().cluster(), node, method, path, body));
+        return response.body().length == 0
+                ? new HandlerResponse(response.status(), null, Map.of())
+                : new HandlerResponse(response.status(), Json.parse(response.body()), Map.of());
     }
 
     /** The answer of another node to an optional question; null when it does not arrive soon. */
-    public @Nullable JsonNode glance(NodeName node, String path) {
-        return glances(List.of(node), path).get(node);
+    public @Nullable JsonNode tryGet(NodeName node, String path) {
+        return tryGetAll(List.of(node), path).get(node);
     }
 
     /** The live nodes besides this one. */
-    public List<NodeName> others() {
-        return scope.store().cluster().liveBesides(scope.store().localNode());
+    public List<NodeName> otherLiveNodes() {
+        return context.store().cluster().otherLiveNodes(context.store().localNode());
     }
 
     /** This node's items, and then those that the other nodes list at the path. Nodes that do not answer soon are left out. */
-    public <T> List<T> ofAllNodes(Collection<T> own, String path, Class<T> type) {
-        List<T> all = new ArrayList<>(own);
-        for (JsonNode answer : glances(others(), path).values()) {
-            answer.forEach(each -> all.add(Json.convert(each, type)));
+    public <T> List<T> collectFromAllNodes(Collection<T> local, String path, Class<T> type) {
+        List<T> items = new ArrayList<>(local);
+        for (JsonNode response : tryGetAll(otherLiveNodes(), path).values()) {
+            response.forEach(element -> items.add(Json.convert(element, type)));
         }
-        return all;
+        return items;
     }
 
-    /** Like {@link #glance}, for several nodes at once. Nodes that do not answer soon are left out. */
-    public Map<NodeName, JsonNode> glances(Collection<NodeName> nodes, String path) {
-        List<NodeName> order = List.copyOf(nodes);
-        List<CompletableFuture<@Nullable JsonNode>> asked = new ArrayList<>();
-        for (NodeName node : order) {
-            asked.add(query(node, "GET", path, new byte[0], Json::parse));
+    /** Like {@link #tryGet}, for several nodes at once. Nodes that do not answer soon are left out. */
+    public Map<NodeName, JsonNode> tryGetAll(Collection<NodeName> nodes, String path) {
+        List<NodeName> orderedNodes = List.copyOf(nodes);
+        List<CompletableFuture<@Nullable JsonNode>> futures = new ArrayList<>();
+        for (NodeName node : orderedNodes) {
+            futures.add(query(node, "GET", path, new byte[0], Json::parse));
         }
-        List<@Nullable JsonNode> answers = answered(asked, REPORT_MILLIS_MAX);
-        Map<NodeName, JsonNode> told = new LinkedHashMap<>();
-        for (int i = 0; i < order.size(); i++) {
-            JsonNode answer = answers.get(i);
-            if (answer != null) {
-                told.put(order.get(i), answer);
+        List<@Nullable JsonNode> responses = awaitResponses(futures, REPORT_TIMEOUT_MILLIS);
+        Map<NodeName, JsonNode> responsesByNode = new LinkedHashMap<>();
+        for (int i = 0; i < orderedNodes.size(); i++) {
+            JsonNode response = responses.get(i);
+            if (response != null) {
+                responsesByNode.put(orderedNodes.get(i), response);
             }
         }
-        return told;
+        return responsesByNode;
     }
 
     /** These parts, from a recent reading if the request allows that. */
     public static Set<Part> recentIfAllowed(ControlRequest request, Part... parts) {
-        Set<Part> all = new HashSet<>(List.of(parts));
+        Set<Part> result = new HashSet<>(List.of(parts));
         if (request.flag("recent")) {
-            all.add(Part.RECENT);
+            result.add(Part.RECENT);
         }
-        return all;
+        return result;
     }
 
     /** The parts that a query names. */
-    public static Set<Part> parts(String list) {
+    public static Set<Part> parseParts(String list) {
         return Arrays.stream(list.split(","))
-                .map(word -> word.toUpperCase(Locale.ROOT))
-                .flatMap(word ->
-                        Arrays.stream(Part.values()).filter(part -> part.name().equals(word)))
+                .map(name -> name.toUpperCase(Locale.ROOT))
+                .flatMap(name ->
+                        Arrays.stream(Part.values()).filter(part -> part.name().equals(name)))
                 .collect(Collectors.toSet());
     }
 }

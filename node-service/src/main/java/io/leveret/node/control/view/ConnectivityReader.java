@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link Connectivity} of the live nodes from their reports. Its methods block for a few seconds at most. */
 public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
-    private static final String PORTS = "/node/process/unreachable-ports";
+    private static final String UNREACHABLE_PORTS_PATH = "/node/process/unreachable-ports";
 
     /** Without the other ports, two nodes still replicate and vote. */
     private static final Set<String> ESSENTIAL_PROTOCOLS = Set.of("link", "Raft");
@@ -36,7 +36,7 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
     }
 
     public Connectivity read() {
-        return from(reports());
+        return fromReports(reports());
     }
 
     /**
@@ -44,7 +44,7 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
      *
      * @param reports those of all nodes that have responded
      */
-    public Connectivity from(List<NodeReport> reports) {
+    public Connectivity fromReports(List<NodeReport> reports) {
         return combine(reports, new TreeMap<>());
     }
 
@@ -63,9 +63,10 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
         Set<String> responding = reports.stream().map(NodeReport::node).collect(Collectors.toSet());
         probes.keySet().retainAll(responding);
         List<BrokenLink> broken = new ArrayList<>();
-        for (List<BrokenLink> found : ClusterView.answered(List.copyOf(probes.values()), MAX_PROBE_MILLIS)) {
-            if (found != null) {
-                broken.addAll(found);
+        for (List<BrokenLink> probeResult :
+                ClusterView.awaitResponses(List.copyOf(probes.values()), MAX_PROBE_MILLIS)) {
+            if (probeResult != null) {
+                broken.addAll(probeResult);
             }
         }
         for (NodeReport report : reports) {
@@ -91,24 +92,25 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
     /** A node that has stopped since the image was read refuses connections, which is not a partition. */
     private boolean isStillLive(String name) {
         NodeName node = new NodeName(name);
-        return image.isLive(node) && cluster.scope().store().cluster().isLive(node);
+        return image.isLive(node) && cluster.context().store().cluster().isLive(node);
     }
 
     /** Sorted by node, so that every node takes the cause of a link from the same probe. */
     private Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probe(List<NodeName> nodes) {
         Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probes = new TreeMap<>();
-        String path = PORTS + "?peers="
+        String path = UNREACHABLE_PORTS_PATH + "?peers="
                 + PercentEncoding.encode(nodes.stream().map(NodeName::value).collect(Collectors.joining(",")));
         for (NodeName node : nodes) {
-            probes.put(node.value(), cluster.query(node, "GET", path, new byte[0], ConnectivityReader::brokenLinks));
+            probes.put(
+                    node.value(), cluster.query(node, "GET", path, new byte[0], ConnectivityReader::parseBrokenLinks));
         }
         return probes;
     }
 
-    private static List<BrokenLink> brokenLinks(byte[] response) {
+    private static List<BrokenLink> parseBrokenLinks(byte[] response) {
         return Stream.of(Json.MAPPER.readValue(response, UnreachablePorts[].class))
-                .filter(each -> each.ports().stream().anyMatch(port -> ESSENTIAL_PROTOCOLS.contains(port.protocol())))
-                .map(each -> BrokenLink.between(each.from(), each.to(), each.describe()))
+                .filter(ports -> ports.ports().stream().anyMatch(port -> ESSENTIAL_PROTOCOLS.contains(port.protocol())))
+                .map(ports -> BrokenLink.between(ports.from(), ports.to(), ports.describe()))
                 .toList();
     }
 }

@@ -26,12 +26,12 @@ public final class ConsumerViews {
         ConsumerView view = consumer.view();
         QueueName name = QueueName.of(view.queue().vhost(), view.queue().name());
         QueueReport queue = queues.report(name);
-        boolean isSingle = queues.isSingleActive(name);
+        boolean isSingleActive = queues.isSingleActive(name);
         // A queue without a report counts its consumers as active.
         boolean isActive = queue == null
                 || queue.activeConsumers().isEmpty()
                 || queue.activeConsumers().contains(consumer.consumerId());
-        if (!isSingle && isActive) {
+        if (!isSingleActive && isActive) {
             return view;
         }
         return new ConsumerView(
@@ -41,7 +41,7 @@ public final class ConsumerViews {
                 view.isAckRequired(),
                 view.isExclusive(),
                 isActive,
-                isActive ? "single_active" : isSingle ? "waiting" : "up",
+                isActive ? "single_active" : isSingleActive ? "waiting" : "up",
                 view.prefetch(),
                 view.arguments(),
                 view.timeoutMillis());

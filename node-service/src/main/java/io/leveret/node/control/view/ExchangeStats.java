@@ -22,10 +22,10 @@ public final class ExchangeStats {
         this.reports = reports;
         for (NodeReport node : reports) {
             if (node.exchanges() != null) {
-                for (ExchangeReport each : node.exchanges()) {
+                for (ExchangeReport report : node.exchanges()) {
                     byExchange.merge(
-                            ExchangeName.of(each.vhost(), each.name()),
-                            each.stats(),
+                            ExchangeName.of(report.vhost(), report.name()),
+                            report.stats(),
                             (a, b) -> Totals.sum(List.of(a, b)));
                 }
             }
@@ -53,8 +53,8 @@ public final class ExchangeStats {
         if (publishes == null || !channel.vhost().equals(exchange.vhost().value())) {
             return;
         }
-        for (ChannelView.Publishing each : publishes) {
-            if (each.exchange().name().equals(exchange.value())) {
+        for (ChannelView.Publishing publishing : publishes) {
+            if (publishing.exchange().name().equals(exchange.value())) {
                 list.add(new ExchangeView.Incoming(
                         new ConsumerView.ChannelReference(
                                 channel.name(),
@@ -64,7 +64,7 @@ public final class ExchangeStats {
                                 channel.connection().name(),
                                 channel.connection().peerHost(),
                                 channel.connection().peerPort()),
-                        each.stats()));
+                        publishing.stats()));
             }
         }
     }

@@ -34,7 +34,7 @@ public final class JsonProperties {
     public static byte[] toBytes(JsonNode json) {
         MessagePropertiesBuilder builder = MessageProperties.builder();
         for (Property property : Property.values()) {
-            JsonNode value = json.path(property.word());
+            JsonNode value = json.path(property.externalName());
             if (value.isMissingNode() || value.isNull()) {
                 continue;
             }
@@ -58,64 +58,64 @@ public final class JsonProperties {
             return Map.of(); // some clients write an empty object so
         }
         if (!value.isObject()) {
-            throw ControlApiException.badRequest(List.of("not_an_object", Property.HEADERS.word()));
+            throw ControlApiException.badRequest(List.of("not_an_object", Property.HEADERS.externalName()));
         }
-        return Json.object(value);
+        return Json.toMap(value);
     }
 
     private static String text(Property property, JsonNode value) {
         if (!value.isString()) {
-            throw ControlApiException.badRequest(List.of("not_string", property.word()));
+            throw ControlApiException.badRequest(List.of("not_string", property.externalName()));
         }
         return value.stringValue();
     }
 
     private static long seconds(Property property, JsonNode value) {
         if (!value.isNumber()) {
-            throw ControlApiException.badRequest(List.of("not_int", property.word()));
+            throw ControlApiException.badRequest(List.of("not_int", property.externalName()));
         }
         return value.asLong(0);
     }
 
     private static int octet(Property property, JsonNode value) {
         if (!value.isNumber()) {
-            throw ControlApiException.badRequest(List.of("not_int", property.word()));
+            throw ControlApiException.badRequest(List.of("not_int", property.externalName()));
         }
         int number = value.asInt(-1);
         if (number < 0 || number > 255) {
-            throw ControlApiException.badRequest(property.word() + " must be within 0 and 255");
+            throw ControlApiException.badRequest(property.externalName() + " must be within 0 and 255");
         }
         return number;
     }
 
-    public static Map<String, Object> of(byte[] header) {
+    public static Map<String, Object> toMap(byte[] header) {
         Map<String, Object> json = new LinkedHashMap<>();
-        MessageProperties.of(CcHeaders.shown(header)).fields().forEach((name, value) -> {
-            Object plain = plain(value);
-            if (plain != null) {
-                json.put(name, plain);
+        MessageProperties.of(CcHeaders.withoutBcc(header)).fields().forEach((name, value) -> {
+            Object converted = toJsonValue(value);
+            if (converted != null) {
+                json.put(name, converted);
             }
         });
         return json;
     }
 
     /** A value of a field table in the types of JSON. */
-    private static @Nullable Object plain(@Nullable Object value) {
+    private static @Nullable Object toJsonValue(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
-            Map<String, @Nullable Object> plain = new LinkedHashMap<>();
-            map.forEach((key, each) -> plain.put(String.valueOf(key), plain(each)));
-            return plain;
+            Map<String, @Nullable Object> converted = new LinkedHashMap<>();
+            map.forEach((key, each) -> converted.put(String.valueOf(key), toJsonValue(each)));
+            return converted;
         }
         if (value instanceof List<?> list) {
-            List<@Nullable Object> plain = new ArrayList<>();
-            list.forEach(each -> plain.add(plain(each)));
-            return plain;
+            List<@Nullable Object> converted = new ArrayList<>();
+            list.forEach(each -> converted.add(toJsonValue(each)));
+            return converted;
         }
         if (value instanceof Date date) {
             return date.getTime() / 1000;
         }
         if (value instanceof byte[] bytes) {
-            return Json.text(bytes);
+            return Json.formatBinary(bytes);
         }
         return value instanceof BigDecimal decimal ? (Object) decimal.doubleValue() : value;
     }

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * Sends read-only requests to other nodes. If a node cannot be reached directly, a third node relays the request, so that all
  * nodes give the same responses during a partial partition. Thread-safe.
  */
-record PeerQueries(ControlContext scope, PeerControlClient peers) {
+record PeerQueries(ControlContext context, PeerControlClient peers) {
     /** Completes with the body of the response, or with null if no route produces status 200. Never fails. */
     CompletableFuture<byte @Nullable []> send(NodeName node, String method, String path, byte[] body) {
         CompletableFuture<PeerControlResponse> direct = sendDirectly(node, method, path, body);
-        if (node.equals(scope.store().localNode()) || scope.peerLinks().isConnected(node)) {
+        if (node.equals(context.store().localNode()) || context.peerLinks().isConnected(node)) {
             return direct.thenApply(PeerQueries::bodyIfOk)
                     .exceptionallyCompose(failure -> relay(node, method, path, body));
         }
@@ -29,8 +29,9 @@ record PeerQueries(ControlContext scope, PeerControlClient peers) {
         String relayPath =
                 PercentEncoding.path("node", "relay", target.value()) + "?path=" + PercentEncoding.encode(path);
         CompletableFuture<byte @Nullable []> result = CompletableFuture.completedFuture(null);
-        for (NodeName relay : scope.store().cluster().liveBesides(scope.store().localNode())) {
-            if (!relay.equals(target) && scope.peerLinks().isConnected(relay)) {
+        for (NodeName relay :
+                context.store().cluster().otherLiveNodes(context.store().localNode())) {
+            if (!relay.equals(target) && context.peerLinks().isConnected(relay)) {
                 result = result.thenCompose(response -> response == null
                         ? orNull(sendDirectly(relay, method, relayPath, body))
                         : CompletableFuture.completedFuture(response));
@@ -41,7 +42,8 @@ record PeerQueries(ControlContext scope, PeerControlClient peers) {
 
     private CompletableFuture<PeerControlResponse> sendDirectly(
             NodeName node, String method, String path, byte[] body) {
-        return peers.ask(scope.store().cluster(), node, method, path, body).toCompletableFuture();
+        return peers.request(context.store().cluster(), node, method, path, body)
+                .toCompletableFuture();
     }
 
     private static CompletableFuture<byte @Nullable []> orNull(CompletableFuture<PeerControlResponse> request) {

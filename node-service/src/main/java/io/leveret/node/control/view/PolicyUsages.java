@@ -26,35 +26,35 @@ public final class PolicyUsages {
         PolicyMatcher matcher = new PolicyMatcher(policies.values(), List.of());
         for (QueueDefinition queue : queues) {
             List<String> names = new ArrayList<>();
-            matcher.matchingQueue(queue).forEach(policy -> names.add(policy.name()));
+            matcher.matchingPolicies(queue).forEach(policy -> names.add(policy.name()));
             counts.merge(names, 1, Integer::sum);
         }
     }
 
-    public PolicyUsage of(PolicyDefinition policy) {
+    public PolicyUsage usageOf(PolicyDefinition policy) {
         String name = policy.name();
         int matched = 0;
         int applied = 0;
         Map<String, PolicyTie> ties = new TreeMap<>();
-        for (Map.Entry<List<String>, Integer> each : counts.entrySet()) {
-            List<String> names = each.getKey();
+        for (Map.Entry<List<String>, Integer> entry : counts.entrySet()) {
+            List<String> names = entry.getKey();
             int rank = names.indexOf(name);
             if (rank < 0) {
                 continue;
             }
-            int queues = each.getValue();
+            int queues = entry.getValue();
             matched += queues;
             applied += rank == 0 ? queues : 0;
             for (int i = 0; i < names.size(); i++) {
                 String other = names.get(i);
                 if (i != rank && Objects.requireNonNull(policies.get(other)).priority() == policy.priority()) {
-                    PolicyTie known = ties.get(other);
+                    PolicyTie existing = ties.get(other);
                     ties.put(
                             other,
                             new PolicyTie(
                                     other,
                                     policy.priority(),
-                                    queues + (known == null ? 0 : known.queues()),
+                                    queues + (existing == null ? 0 : existing.queues()),
                                     i < rank ? other : name));
                 }
             }

@@ -23,8 +23,8 @@ public record QueueDetails(
             QueueTraffic traffic = report.traffic();
             if (traffic != null) {
                 deliveries.addAll(traffic.deliveries());
-                for (Publishing each : traffic.incoming()) {
-                    byExchange.merge(each.exchange(), each.stats(), (a, b) -> Totals.sum(List.of(a, b)));
+                for (Publishing publishing : traffic.incoming()) {
+                    byExchange.merge(publishing.exchange(), publishing.stats(), (a, b) -> Totals.sum(List.of(a, b)));
                 }
             }
         }

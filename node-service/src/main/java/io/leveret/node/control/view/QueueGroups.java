@@ -29,7 +29,7 @@ public final class QueueGroups {
             Flags flags,
             @Nullable String policy,
             @Nullable String operatorPolicy,
-            @Nullable PlacementShape copies,
+            @Nullable PlacementShape placementShape,
             Map<NodeName, MirrorProgress> progress,
             Map<String, QueueFault> faults) {}
 
@@ -59,8 +59,9 @@ public final class QueueGroups {
             @Nullable NodeName leader, boolean isOpened, boolean isStopped, List<Replica> replicas) {
         static PlacementShape of(QueuePlacement placement) {
             List<Replica> replicas = new ArrayList<>(placement.replicas().size());
-            for (Replica each : placement.replicas()) {
-                replicas.add(new Replica(each.node(), 0, 0, each.isInSync(), each.isHolder(), each.isAbandoned()));
+            for (Replica replica : placement.replicas()) {
+                replicas.add(new Replica(
+                        replica.node(), 0, 0, replica.isInSync(), replica.isHolder(), replica.isAbandoned()));
             }
             return new PlacementShape(placement.leader(), placement.isOpened(), placement.isStopped(), replicas);
         }
@@ -68,14 +69,14 @@ public final class QueueGroups {
 
     public static List<QueueGroup> of(
             ClusterImage image, QueueViews views, Map<QueueName, Map<NodeName, MirrorProgress>> progress) {
-        List<QueueGroup> all = new ArrayList<>();
+        List<QueueGroup> allGroups = new ArrayList<>();
         for (VhostName vhost : image.definitions().vhosts().keySet()) {
-            PolicyMatcher matcher = ClusterView.policies(image, vhost);
+            PolicyMatcher matcher = ClusterView.policyMatcher(image, vhost);
             Map<GroupKey, QueueGroup> groups = new LinkedHashMap<>();
             for (QueueDefinition queue : image.definitions().allQueues(vhost).values()) {
                 EffectivePolicy policy = matcher.forQueue(queue);
                 QueuePlacement placement = image.placement(queue.name());
-                GroupKey traits = new GroupKey(
+                GroupKey groupKey = new GroupKey(
                         Flags.of(queue),
                         policy.policy(),
                         policy.operatorPolicy(),
@@ -83,12 +84,12 @@ public final class QueueGroups {
                         progress.getOrDefault(queue.name(), Map.of()),
                         views.faults(queue.name()));
                 groups.computeIfAbsent(
-                                traits, first -> new QueueGroup(views.view(queue, first.progress()), new ArrayList<>()))
+                                groupKey, key -> new QueueGroup(views.view(queue, key.progress()), new ArrayList<>()))
                         .names()
                         .add(queue.name().value());
             }
-            all.addAll(groups.values());
+            allGroups.addAll(groups.values());
         }
-        return all;
+        return allGroups;
     }
 }

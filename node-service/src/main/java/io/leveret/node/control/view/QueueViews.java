@@ -39,27 +39,27 @@ public final class QueueViews {
     private final ClusterImage image;
     private final SafetyAnalysis safety;
     private final ClusterView cluster;
-    private final List<NodeReport> nodes;
-    private @Nullable QueueSafetyClassifier verdicts;
+    private final List<NodeReport> nodeReports;
+    private @Nullable QueueSafetyClassifier classifier;
     private final boolean hasMajority;
     private final Map<QueueName, QueueReport> reports = new HashMap<>();
     private final Map<String, ConnectionReference> owners = new HashMap<>();
     /** What is wrong with the copies of each queue, by node. */
     private final Map<QueueName, Map<String, QueueFault>> faults = new HashMap<>();
 
-    /** @param nodes the reports of all nodes that have responded, or none if they were not asked */
-    public QueueViews(ClusterView cluster, ClusterImage image, List<NodeReport> nodes) {
+    /** @param nodeReports the reports of all nodes that have responded, or none if they were not asked */
+    public QueueViews(ClusterView cluster, ClusterImage image, List<NodeReport> nodeReports) {
         this.image = image;
         this.safety = new SafetyAnalysis(image);
-        this.hasMajority = cluster.scope().store().hasMajority();
+        this.hasMajority = cluster.context().store().hasMajority();
         this.cluster = cluster;
-        this.nodes = nodes;
-        for (NodeReport node : nodes) {
+        this.nodeReports = nodeReports;
+        for (NodeReport node : nodeReports) {
             if (node.owners() != null) {
                 owners.putAll(node.owners());
             }
             if (node.faults() != null) {
-                node.faults().forEach(fault -> add(node.node(), fault));
+                node.faults().forEach(fault -> addFault(node.node(), fault));
             }
             if (node.queues() != null) {
                 node.queues().forEach(report -> reports.put(QueueName.of(report.vhost(), report.name()), report));
@@ -68,11 +68,11 @@ public final class QueueViews {
     }
 
     /** A fault of the placement shows at the leader, unless that has one of its own. */
-    private void add(String node, QueueFault fault) {
+    private void addFault(String node, QueueFault fault) {
         QueueName queue = QueueName.of(fault.vhost(), fault.name());
-        Map<String, QueueFault> byNode = faults.computeIfAbsent(queue, first -> new HashMap<>());
+        Map<String, QueueFault> byNode = faults.computeIfAbsent(queue, key -> new HashMap<>());
         if (fault.isOfPlacement()) {
-            byNode.putIfAbsent(Objects.requireNonNullElse(leaderOrLast(image.placement(queue)), node), fault);
+            byNode.putIfAbsent(Objects.requireNonNullElse(currentOrLastLeader(image.placement(queue)), node), fault);
         } else {
             byNode.put(node, fault);
         }
@@ -113,7 +113,7 @@ public final class QueueViews {
                 queue.isExclusive(),
                 queue.isAutoDelete(),
                 queue.arguments(),
-                leaderOrLast(placement),
+                currentOrLastLeader(placement),
                 state,
                 mirrored == null ? null : names(mirrored.mirrors(), true),
                 mirrored == null ? null : names(mirrorsInSync(mirrored), true),
@@ -122,12 +122,12 @@ public final class QueueViews {
                 policy.operatorPolicy(),
                 policy.definition(),
                 report == null ? null : report.exclusiveConsumerTag(),
-                singleActive(queue, report),
+                singleActiveConsumerTag(queue, report),
                 report == null ? null : report.headTimestamp(),
                 report == null ? null : report.idleSince(),
                 owner(image.definitions().owner(queue.name())),
-                copied(progress),
-                report == null ? null : storage(queue, policy, report),
+                syncedMessageCount(progress),
+                report == null ? null : storageStatus(queue, policy, report),
                 report == null ? null : report.figures(),
                 report == null || report.stats().counts().isEmpty() ? null : report.stats(),
                 consumers,
@@ -150,7 +150,7 @@ public final class QueueViews {
     }
 
     /** The node that leads the queue. Without a leader, the oldest replica that holds all of the queue. */
-    private static @Nullable String leaderOrLast(@Nullable QueuePlacement placement) {
+    private static @Nullable String currentOrLastLeader(@Nullable QueuePlacement placement) {
         if (placement == null) {
             return null;
         }
@@ -183,9 +183,9 @@ public final class QueueViews {
         return faults.getOrDefault(queue, Map.of());
     }
 
-    private static @Nullable String singleActive(QueueDefinition queue, @Nullable QueueReport report) {
-        boolean isSingle = Boolean.TRUE.equals(queue.arguments().get("x-single-active-consumer"));
-        return isSingle && report != null && !report.consumerTags().isEmpty()
+    private static @Nullable String singleActiveConsumerTag(QueueDefinition queue, @Nullable QueueReport report) {
+        boolean isSingleActive = Boolean.TRUE.equals(queue.arguments().get("x-single-active-consumer"));
+        return isSingleActive && report != null && !report.consumerTags().isEmpty()
                 ? report.consumerTags().get(0)
                 : null;
     }
@@ -196,19 +196,20 @@ public final class QueueViews {
                 : owners.getOrDefault(owner.toString(), new ConnectionReference(owner.toString(), "", 0));
     }
 
-    private static @Nullable Long copied(Map<NodeName, MirrorProgress> progress) {
-        Long most = null;
+    private static @Nullable Long syncedMessageCount(Map<NodeName, MirrorProgress> progress) {
+        Long max = null;
         for (MirrorProgress mirror : progress.values()) {
             if (mirror.sync() != null && !mirror.isPaused()) {
                 long done = mirror.sync().messagesDone();
-                most = most == null ? done : Math.max(most, done);
+                max = max == null ? done : Math.max(max, done);
             }
         }
-        return most;
+        return max;
     }
 
     /** The members of a classic queue's storage status that have a meaning in Leveret. */
-    private static Map<String, Object> storage(QueueDefinition queue, EffectivePolicy policy, QueueReport report) {
+    private static Map<String, Object> storageStatus(
+            QueueDefinition queue, EffectivePolicy policy, QueueReport report) {
         Object mode = Objects.requireNonNullElse(
                 PolicyPrecedence.value("queue-mode", queue.arguments(), policy.definition()), "default");
         MessageStats stats = report.stats();
@@ -241,9 +242,9 @@ public final class QueueViews {
                 placement.epoch(),
                 placement.isOpened(),
                 placement.abandoned().size(),
-                names(queue.messagesOn(), false),
-                verdicts()
-                        .of(
+                names(queue.nodesWithMissingMessages(), false),
+                classifier()
+                        .classify(
                                 queue,
                                 switch (state) {
                                     case "down" -> LeaderState.BROKEN;
@@ -257,26 +258,26 @@ public final class QueueViews {
     }
 
     /** Created on first use, because it may need requests to the other nodes. */
-    private QueueSafetyClassifier verdicts() {
-        if (verdicts == null) {
-            verdicts = new QueueSafetyClassifier(
-                    image, connectivity(), cluster.scope().voters().get(), hasMajority);
+    private QueueSafetyClassifier classifier() {
+        if (classifier == null) {
+            classifier = new QueueSafetyClassifier(
+                    image, connectivity(), cluster.context().voters().get(), hasMajority);
         }
-        return verdicts;
+        return classifier;
     }
 
     private Connectivity connectivity() {
         if (!hasMajority) {
-            return Connectivity.COMPLETE; // every verdict is "paused" anyway
+            return Connectivity.FULLY_CONNECTED; // every verdict is "paused" anyway
         }
         ConnectivityReader reader = new ConnectivityReader(cluster, image);
-        return nodes.isEmpty() ? reader.read() : reader.from(nodes);
+        return nodeReports.isEmpty() ? reader.read() : reader.fromReports(nodeReports);
     }
 
     private static boolean isAnyMirrorIdle(QueuePlacement placement, Map<NodeName, MirrorProgress> progress) {
         return progress.entrySet().stream()
-                .anyMatch(each -> !placement.isInSync(each.getKey())
-                        && Objects.requireNonNullElse(each.getValue().behind(), 0L) > 0);
+                .anyMatch(entry -> !placement.isInSync(entry.getKey())
+                        && Objects.requireNonNullElse(entry.getValue().behind(), 0L) > 0);
     }
 
     private ReplicaView replica(

@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
  * one thread.
  */
 public final class RoutingGraph {
-    private static final Destination DEFAULT = exchange("");
+    private static final Destination DEFAULT_EXCHANGE = exchange("");
 
     private final DefinitionsImage image;
     private final VhostName vhost;
     private final PolicyMatcher policies;
-    private @Nullable Map<Destination, List<Hop>> detoursByEnd;
+    private @Nullable Map<Destination, List<Hop>> indirectHopsByTarget;
 
     public RoutingGraph(DefinitionsImage image, VhostName vhost, PolicyMatcher policies) {
         this.image = image;
@@ -70,107 +70,110 @@ public final class RoutingGraph {
     /** All exchanges, except for predeclared ones that lead nowhere. The default exchange comes last. */
     public List<Destination> exchangesInUse() {
         List<Destination> used = new ArrayList<>();
-        image.exchanges(vhost).forEach((name, each) -> {
+        image.exchanges(vhost).forEach((name, exchange) -> {
             if (!name.isEmpty()
                     && (!name.startsWith("amq.")
-                            || !image.bindingsFrom(each.name()).isEmpty())) {
+                            || !image.bindingsFrom(exchange.name()).isEmpty())) {
                 used.add(exchange(name));
             }
         });
-        if (unbound().findAny().isPresent()) {
-            used.add(DEFAULT);
+        if (unboundQueues().findAny().isPresent()) {
+            used.add(DEFAULT_EXCHANGE);
         }
         return used;
     }
 
     /** The exchanges and queues that have this text in their names. */
-    public List<Destination> containing(String text) {
+    public List<Destination> findByName(String text) {
         return Stream.concat(
                         image.exchanges(vhost).keySet().stream().map(RoutingGraph::exchange),
                         image.queues(vhost).keySet().stream().map(RoutingGraph::queue))
-                .filter(each -> each.name().contains(text))
+                .filter(destination -> destination.name().contains(text))
                 .toList();
     }
 
     /** The type of an exchange or a queue; null when it does not exist. */
-    public @Nullable String type(Destination place) {
-        if (place.kind() == Kind.EXCHANGE) {
-            ExchangeDefinition exchange = image.exchanges(vhost).get(place.name());
+    public @Nullable String type(Destination vertex) {
+        if (vertex.kind() == Kind.EXCHANGE) {
+            ExchangeDefinition exchange = image.exchanges(vhost).get(vertex.name());
             return exchange == null ? null : exchange.type();
         }
-        QueueDefinition queue = image.queues(vhost).get(place.name());
+        QueueDefinition queue = image.queues(vhost).get(vertex.name());
         return queue == null ? null : queue.isQuorum() ? "quorum" : "classic";
     }
 
-    List<Hop> from(Destination place) {
-        if (place.equals(DEFAULT)) {
-            return unbound().map(each -> byName(queue(each.name().value()))).toList();
-        }
-        if (place.kind() == Kind.QUEUE) {
-            return Optional.ofNullable(image.queues(vhost).get(place.name())).flatMap(this::deadLetters).stream()
+    List<Hop> outgoing(Destination vertex) {
+        if (vertex.equals(DEFAULT_EXCHANGE)) {
+            return unboundQueues()
+                    .map(queue -> defaultExchangeHop(queue(queue.name().value())))
                     .toList();
         }
-        ExchangeDefinition exchange = image.exchanges(vhost).get(place.name());
+        if (vertex.kind() == Kind.QUEUE) {
+            return Optional.ofNullable(image.queues(vhost).get(vertex.name())).flatMap(this::deadLetterHop).stream()
+                    .toList();
+        }
+        ExchangeDefinition exchange = image.exchanges(vhost).get(vertex.name());
         return exchange == null
                 ? List.of()
                 : Stream.concat(
-                                alternate(exchange).stream(),
+                                alternateExchangeHop(exchange).stream(),
                                 image.bindingsFrom(exchange.name()).stream().map(Hop::of))
                         .toList();
     }
 
     /** The ways into an exchange or a queue that exists. */
-    List<Hop> to(Destination place) {
-        boolean isQueue = place.kind() == Kind.QUEUE;
+    List<Hop> incoming(Destination vertex) {
+        boolean isQueue = vertex.kind() == Kind.QUEUE;
         Set<BindingDefinition> bindings = isQueue
-                ? image.bindingsTo(new QueueName(vhost, place.name()))
-                : image.bindingsTo(new ExchangeName(vhost, place.name()));
-        Stream<Hop> bound = isQueue && bindings.isEmpty()
-                ? Stream.of(byName(place))
+                ? image.bindingsTo(new QueueName(vhost, vertex.name()))
+                : image.bindingsTo(new ExchangeName(vhost, vertex.name()));
+        Stream<Hop> bindingHops = isQueue && bindings.isEmpty()
+                ? Stream.of(defaultExchangeHop(vertex))
                 : bindings.stream().map(Hop::of);
-        return Stream.concat(bound, detoursByEnd().getOrDefault(place, List.of()).stream())
+        return Stream.concat(bindingHops, indirectHopsByTarget().getOrDefault(vertex, List.of()).stream())
                 .toList();
     }
 
-    private Stream<QueueDefinition> unbound() {
+    private Stream<QueueDefinition> unboundQueues() {
         return image.queues(vhost).values().stream()
-                .filter(each -> image.bindingsTo(each.name()).isEmpty());
+                .filter(queue -> image.bindingsTo(queue.name()).isEmpty());
     }
 
-    private static Hop byName(Destination queue) {
-        return new Hop(DEFAULT, queue, Reason.BINDING, queue.name(), Map.of());
+    private static Hop defaultExchangeHop(Destination queue) {
+        return new Hop(DEFAULT_EXCHANGE, queue, Reason.BINDING, queue.name(), Map.of());
     }
 
     /** The metadata have no index of the ways that are not bindings. */
-    private Map<Destination, List<Hop>> detoursByEnd() {
-        if (detoursByEnd == null) {
-            detoursByEnd = Stream.concat(
-                            image.exchanges(vhost).values().stream().map(this::alternate),
-                            image.queues(vhost).values().stream().map(this::deadLetters))
+    private Map<Destination, List<Hop>> indirectHopsByTarget() {
+        if (indirectHopsByTarget == null) {
+            indirectHopsByTarget = Stream.concat(
+                            image.exchanges(vhost).values().stream().map(this::alternateExchangeHop),
+                            image.queues(vhost).values().stream().map(this::deadLetterHop))
                     .filter(Optional::isPresent)
                     .map(Optional::orElseThrow)
                     .collect(Collectors.groupingBy(Hop::to));
         }
-        return detoursByEnd;
+        return indirectHopsByTarget;
     }
 
-    private Optional<Hop> alternate(ExchangeDefinition exchange) {
+    private Optional<Hop> alternateExchangeHop(ExchangeDefinition exchange) {
         String name = exchange.name().value();
-        String other = exchange.arguments().get(PolicyKeys.ALTERNATE_EXCHANGE) instanceof String own
-                ? own
-                : policies.forExchange(name).text(PolicyKeys.ALTERNATE_EXCHANGE);
-        return other == null || name.isEmpty()
+        String alternate = exchange.arguments().get(PolicyKeys.ALTERNATE_EXCHANGE) instanceof String argument
+                ? argument
+                : policies.forExchange(name).stringValue(PolicyKeys.ALTERNATE_EXCHANGE);
+        return alternate == null || name.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Hop(exchange(name), exchange(other), Reason.ALTERNATE, "", Map.of()));
+                : Optional.of(new Hop(exchange(name), exchange(alternate), Reason.ALTERNATE, "", Map.of()));
     }
 
-    private Optional<Hop> deadLetters(QueueDefinition queue) {
+    private Optional<Hop> deadLetterHop(QueueDefinition queue) {
         DeadLetterTarget target = DeadLetterTarget.of(queue, policies.forQueue(queue));
         if (target == null || target.isDelay()) {
             return Optional.empty();
         }
         String key = Objects.requireNonNullElse(target.routingKey(), "");
-        Destination end = target.exchange().isEmpty() && !key.isEmpty() ? queue(key) : exchange(target.exchange());
-        return Optional.of(new Hop(queue(queue.name().value()), end, Reason.DEAD_LETTER, key, Map.of()));
+        Destination destination =
+                target.exchange().isEmpty() && !key.isEmpty() ? queue(key) : exchange(target.exchange());
+        return Optional.of(new Hop(queue(queue.name().value()), destination, Reason.DEAD_LETTER, key, Map.of()));
     }
 }

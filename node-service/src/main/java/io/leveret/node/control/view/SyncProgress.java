@@ -23,41 +23,43 @@ import org.jspecify.annotations.Nullable;
 /** The progress of mirrors that are not in sync. It asks their leaders, and only if there is such a mirror. */
 public final class SyncProgress {
     /** Maximum number of queues per node. Further queues are shown without progress. */
-    private static final int QUEUES_MAX = 2_000;
+    private static final int MAX_QUEUES = 2_000;
 
     private SyncProgress() {}
 
     /** The mirrors of a queue that this node leads, as JSON. */
     record QueueProgress(String vhost, String queue, Map<String, MirrorProgress> mirrors) {}
 
-    public static Map<QueueName, Map<NodeName, MirrorProgress>> of(
+    public static Map<QueueName, Map<NodeName, MirrorProgress>> collect(
             ClusterView cluster, ClusterImage image, Selection selection) {
         Set<NodeName> leaders = new HashSet<>();
-        for (QueuePlacement placement : selection.of(image)) {
+        for (QueuePlacement placement : selection.placementsIn(image)) {
             NodeName leader = placement.leader();
             if (leader != null && image.isLive(leader) && isBehind(image, placement)) {
                 leaders.add(leader);
             }
         }
-        Map<QueueName, Map<NodeName, MirrorProgress>> found = new HashMap<>();
+        Map<QueueName, Map<NodeName, MirrorProgress>> progressByQueue = new HashMap<>();
         String vhost = selection.vhost() == null
                 ? ""
                 : "?vhost=" + PercentEncoding.encode(selection.vhost().value());
-        boolean isLeading = leaders.remove(cluster.scope().store().localNode());
-        cluster.glances(leaders, "/node/mirrors" + vhost)
+        boolean isLocalLeader = leaders.remove(cluster.context().store().localNode());
+        cluster.tryGetAll(leaders, "/node/mirrors" + vhost)
                 .values()
-                .forEach(answer -> answer.forEach(each -> add(found, Json.convert(each, QueueProgress.class))));
-        if (isLeading) {
-            local(cluster, image, selection).forEach(queue -> add(found, queue));
+                .forEach(response ->
+                        response.forEach(element -> add(progressByQueue, Json.convert(element, QueueProgress.class))));
+        if (isLocalLeader) {
+            local(cluster, image, selection).forEach(queue -> add(progressByQueue, queue));
         }
-        return found;
+        return progressByQueue;
     }
 
-    private static void add(Map<QueueName, Map<NodeName, MirrorProgress>> found, @Nullable QueueProgress queue) {
+    private static void add(
+            Map<QueueName, Map<NodeName, MirrorProgress>> progressByQueue, @Nullable QueueProgress queue) {
         if (queue != null) {
             Map<NodeName, MirrorProgress> mirrors = new HashMap<>();
             queue.mirrors.forEach((node, progress) -> mirrors.put(new NodeName(node), progress));
-            found.put(QueueName.of(queue.vhost, queue.queue), mirrors);
+            progressByQueue.put(QueueName.of(queue.vhost, queue.queue), mirrors);
         }
     }
 
@@ -73,15 +75,15 @@ public final class SyncProgress {
 
     /** The progress of the mirrors of queues that this node leads. */
     public static List<QueueProgress> local(ClusterView cluster, ClusterImage image, Selection selection) {
-        NodeName self = cluster.scope().store().localNode();
-        Map<QueueName, CompletionStage<Map<NodeName, MirrorProgress>>> asked = new LinkedHashMap<>();
-        for (QueuePlacement placement : selection.of(image)) {
-            if (asked.size() < QUEUES_MAX && placement.isLedBy(self) && isBehind(image, placement)) {
-                asked.put(placement.queue(), cluster.scope().replicas().mirrors(placement.queue()));
+        NodeName self = cluster.context().store().localNode();
+        Map<QueueName, CompletionStage<Map<NodeName, MirrorProgress>>> pending = new LinkedHashMap<>();
+        for (QueuePlacement placement : selection.placementsIn(image)) {
+            if (pending.size() < MAX_QUEUES && placement.isLedBy(self) && isBehind(image, placement)) {
+                pending.put(placement.queue(), cluster.context().replicas().mirrorProgress(placement.queue()));
             }
         }
         List<QueueProgress> list = new ArrayList<>();
-        asked.forEach((queue, progress) -> {
+        pending.forEach((queue, progress) -> {
             Map<String, MirrorProgress> mirrors = new HashMap<>();
             Await.result(progress).forEach((node, each) -> mirrors.put(node.value(), each));
             list.add(new QueueProgress(queue.vhost().value(), queue.value(), mirrors));

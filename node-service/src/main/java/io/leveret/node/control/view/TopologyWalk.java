@@ -17,97 +17,98 @@ import java.util.stream.Collectors;
 
 /**
  * Collects as much of a {@link RoutingGraph} as one picture can show, the nearest first, and counts what it leaves
- * out. Pure; one thread. Bound: {@link #EDGES_MAX} for each direction.
+ * out. Pure; one thread. Bound: {@link #MAX_EDGES} for each direction.
  */
 public final class TopologyWalk {
-    private static final int EDGES_MAX = 100;
-    private static final int NEIGHBOURS_MAX = 6;
-    private static final int NEIGHBOURS_OF_ONLY_START_MAX = 30;
-    private static final int KEYS_MAX = 5;
+    private static final int MAX_EDGES = 100;
+    private static final int MAX_NEIGHBOURS = 6;
+    private static final int MAX_NEIGHBOURS_OF_SINGLE_ROOT = 30;
+    private static final int MAX_KEYS = 5;
 
     private final RoutingGraph graph;
-    private final List<Destination> starts;
-    private final List<Destination> places;
-    private final Map<EdgeKey, List<Hop>> steps = new LinkedHashMap<>();
-    private final Map<Destination, Integer> sources = new HashMap<>();
-    private final Map<Destination, Integer> destinations = new HashMap<>();
+    private final List<Destination> roots;
+    private final List<Destination> vertices;
+    private final Map<EdgeKey, List<Hop>> hopsByEdge = new LinkedHashMap<>();
+    private final Map<Destination, Integer> inDegrees = new HashMap<>();
+    private final Map<Destination, Integer> outDegrees = new HashMap<>();
 
-    public TopologyWalk(RoutingGraph graph, List<Destination> starts) {
+    public TopologyWalk(RoutingGraph graph, List<Destination> roots) {
         this.graph = graph;
-        this.starts = starts;
-        this.places = new ArrayList<>(starts);
+        this.roots = roots;
+        this.vertices = new ArrayList<>(roots);
     }
 
     /** Ways that share one edge. */
     private record EdgeKey(Destination from, Destination to, Reason reason) {}
 
     /** Adds where messages go from the starts. */
-    public void downstream() {
-        walk(graph::from, EdgeKey::to, destinations);
+    public void walkDownstream() {
+        walk(graph::outgoing, EdgeKey::to, outDegrees);
     }
 
     /** Adds where the messages of the starts come from. */
-    public void upstream() {
-        walk(graph::to, EdgeKey::from, sources);
+    public void walkUpstream() {
+        walk(graph::incoming, EdgeKey::from, inDegrees);
     }
 
     private void walk(
-            Function<Destination, List<Hop>> ways,
+            Function<Destination, List<Hop>> hopLookup,
             Function<EdgeKey, Destination> farEnd,
             Map<Destination, Integer> degrees) {
-        int edgesMax = steps.size() + EDGES_MAX;
-        Deque<Destination> open = new ArrayDeque<>(starts);
-        while (!open.isEmpty()) {
-            Destination place = open.remove();
-            if (degrees.containsKey(place)) {
+        int maxEdges = hopsByEdge.size() + MAX_EDGES;
+        Deque<Destination> frontier = new ArrayDeque<>(roots);
+        while (!frontier.isEmpty()) {
+            Destination vertex = frontier.remove();
+            if (degrees.containsKey(vertex)) {
                 continue;
             }
-            Map<EdgeKey, List<Hop>> found = ways.apply(place).stream()
+            Map<EdgeKey, List<Hop>> candidates = hopLookup.apply(vertex).stream()
                     .collect(Collectors.groupingBy(
-                            way -> new EdgeKey(way.from(), way.to(), way.reason()),
+                            hop -> new EdgeKey(hop.from(), hop.to(), hop.reason()),
                             LinkedHashMap::new,
                             Collectors.toList()));
-            degrees.put(place, found.size());
-            int room = Math.min(
-                    edgesMax - steps.size(),
-                    starts.equals(List.of(place)) ? NEIGHBOURS_OF_ONLY_START_MAX : NEIGHBOURS_MAX);
-            found.entrySet().stream().limit(room).forEachOrdered(step -> {
-                steps.put(step.getKey(), step.getValue());
-                Destination next = farEnd.apply(step.getKey());
-                open.add(next);
-                if (!places.contains(next)) {
-                    places.add(next);
+            degrees.put(vertex, candidates.size());
+            int capacity = Math.min(
+                    maxEdges - hopsByEdge.size(),
+                    roots.equals(List.of(vertex)) ? MAX_NEIGHBOURS_OF_SINGLE_ROOT : MAX_NEIGHBOURS);
+            candidates.entrySet().stream().limit(capacity).forEachOrdered(edge -> {
+                hopsByEdge.put(edge.getKey(), edge.getValue());
+                Destination next = farEnd.apply(edge.getKey());
+                frontier.add(next);
+                if (!vertices.contains(next)) {
+                    vertices.add(next);
                 }
             });
         }
     }
 
     public List<Topology.Vertex> vertices() {
-        return places.stream()
-                .map(place -> new Topology.Vertex(
-                        place.name(),
-                        place.kind() == Kind.QUEUE,
-                        graph.type(place),
-                        starts.contains(place),
-                        leftOut(place, sources, EdgeKey::to),
-                        leftOut(place, destinations, EdgeKey::from)))
+        return vertices.stream()
+                .map(vertex -> new Topology.Vertex(
+                        vertex.name(),
+                        vertex.kind() == Kind.QUEUE,
+                        graph.type(vertex),
+                        roots.contains(vertex),
+                        countOmitted(vertex, inDegrees, EdgeKey::to),
+                        countOmitted(vertex, outDegrees, EdgeKey::from)))
                 .toList();
     }
 
-    private int leftOut(Destination place, Map<Destination, Integer> degrees, Function<EdgeKey, Destination> nearEnd) {
-        int shown =
-                (int) steps.keySet().stream().map(nearEnd).filter(place::equals).count();
-        return degrees.getOrDefault(place, shown) - shown;
+    private int countOmitted(
+            Destination vertex, Map<Destination, Integer> degrees, Function<EdgeKey, Destination> nearEnd) {
+        int includedCount = (int)
+                hopsByEdge.keySet().stream().map(nearEnd).filter(vertex::equals).count();
+        return degrees.getOrDefault(vertex, includedCount) - includedCount;
     }
 
     public List<Topology.Edge> edges() {
         List<Topology.Edge> edges = new ArrayList<>();
-        steps.forEach((step, ways) -> edges.add(new Topology.Edge(
-                places.indexOf(step.from()),
-                places.indexOf(step.to()),
-                step.reason(),
-                ways.stream().limit(KEYS_MAX).map(Hop::label).toList(),
-                ways.size())));
+        hopsByEdge.forEach((edge, hops) -> edges.add(new Topology.Edge(
+                vertices.indexOf(edge.from()),
+                vertices.indexOf(edge.to()),
+                edge.reason(),
+                hops.stream().limit(MAX_KEYS).map(Hop::label).toList(),
+                hops.size())));
         return edges;
     }
 }

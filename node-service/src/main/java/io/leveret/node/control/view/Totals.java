@@ -28,18 +28,18 @@ import org.jspecify.annotations.Nullable;
 public final class Totals {
     private Totals() {}
 
-    static MessageStats of(List<QueueReport> queues) {
+    static MessageStats sumQueueStats(List<QueueReport> queues) {
         return sum(queues.stream().map(QueueReport::stats).toList());
     }
 
     /** The counters of queues. Only channels count confirms and returns. */
-    public static MessageStats both(List<QueueReport> queues, List<MessageStats> channels) {
+    public static MessageStats combinedStats(List<QueueReport> queues, List<MessageStats> channels) {
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
-        counts.putAll(of(queues).counts());
-        MessageStats ofChannels = sum(channels);
+        counts.putAll(sumQueueStats(queues).counts());
+        MessageStats channelStats = sum(channels);
         for (Counter counter :
                 List.of(Counter.CONFIRM, Counter.RETURN_UNROUTABLE, Counter.DROP_UNROUTABLE, Counter.GET_EMPTY)) {
-            Count count = ofChannels.counts().get(counter);
+            Count count = channelStats.counts().get(counter);
             if (count != null) {
                 counts.put(counter, count);
             }
@@ -48,7 +48,7 @@ public final class Totals {
     }
 
     /** The report with sums that replace its lists. */
-    static NodeReport summed(NodeReport report) {
+    static NodeReport summarize(NodeReport report) {
         List<QueueReport> queues = report.queues() == null ? List.of() : report.queues();
         List<ChannelView> channels = report.channels() == null ? List.of() : report.channels();
         List<MessageStats> stats = new ArrayList<>();
@@ -58,8 +58,8 @@ public final class Totals {
             }
         });
         NodeTotals totals = new NodeTotals(
-                totals(queues),
-                both(queues, stats),
+                queueTotals(queues),
+                combinedStats(queues, stats),
                 report.connections() == null ? 0 : report.connections().size(),
                 channels.size(),
                 report.consumers() == null ? 0 : report.consumers().size());
@@ -89,55 +89,63 @@ public final class Totals {
         List<QueueReport> sums = new ArrayList<>();
         queues.stream()
                 .collect(Collectors.groupingBy(QueueReport::vhost))
-                .forEach((vhost, its) -> sums.add(new QueueReport(
-                        vhost, "", QueueFigures.of(totals(its)), of(its), null, Set.of(), null, List.of(), null)));
+                .forEach((vhost, vhostQueues) -> sums.add(new QueueReport(
+                        vhost,
+                        "",
+                        QueueFigures.of(queueTotals(vhostQueues)),
+                        sumQueueStats(vhostQueues),
+                        null,
+                        Set.of(),
+                        null,
+                        List.of(),
+                        null)));
         return sums;
     }
 
     /** The sum over all nodes. */
     public static NodeTotals sum(List<NodeReport> reports) {
-        NodeTotals sum = new NodeTotals(totals(List.of()), new MessageStats(Map.of()), 0, 0, 0);
+        NodeTotals sum = new NodeTotals(queueTotals(List.of()), new MessageStats(Map.of()), 0, 0, 0);
         for (NodeReport report : reports) {
-            NodeTotals each = report.totals();
-            if (each != null) {
+            NodeTotals totals = report.totals();
+            if (totals != null) {
                 sum = new NodeTotals(
-                        plus(sum.queues(), each.queues()),
-                        sum(List.of(sum.stats(), each.stats())),
-                        sum.connections() + each.connections(),
-                        sum.channels() + each.channels(),
-                        sum.consumers() + each.consumers());
+                        plus(sum.queues(), totals.queues()),
+                        sum(List.of(sum.stats(), totals.stats())),
+                        sum.connections() + totals.connections(),
+                        sum.channels() + totals.channels(),
+                        sum.consumers() + totals.consumers());
             }
         }
         return sum;
     }
 
     /** The sum over the queues, channels and consumers of some vhosts. As in RabbitMQ, it counts only the user's own clients. */
-    public static NodeTotals seenBy(String user, Predicate<String> isVisible, List<NodeReport> reports) {
-        List<QueueReport> queues = all(reports, NodeReport::queues)
+    public static NodeTotals visibleTo(String user, Predicate<String> isVisible, List<NodeReport> reports) {
+        List<QueueReport> queues = flatten(reports, NodeReport::queues)
                 .filter(queue -> isVisible.test(queue.vhost()))
                 .toList();
-        List<MessageStats> ofChannels = all(reports, NodeReport::channels)
+        List<MessageStats> channelStats = flatten(reports, NodeReport::channels)
                 .filter(channel -> isVisible.test(channel.vhost()))
                 .map(ChannelView::messageStats)
                 .filter(Objects::nonNull)
                 .toList();
         return new NodeTotals(
-                totals(queues),
-                both(queues, ofChannels),
-                (int) all(reports, NodeReport::connections)
-                        .filter(each -> each.user().equals(user))
+                queueTotals(queues),
+                combinedStats(queues, channelStats),
+                (int) flatten(reports, NodeReport::connections)
+                        .filter(connection -> connection.user().equals(user))
                         .count(),
-                (int) all(reports, NodeReport::channels)
-                        .filter(each -> each.user().equals(user))
+                (int) flatten(reports, NodeReport::channels)
+                        .filter(channel -> channel.user().equals(user))
                         .count(),
-                (int) all(reports, NodeReport::consumers)
+                (int) flatten(reports, NodeReport::consumers)
                         .map(ConsumerReport::view)
-                        .filter(each -> isVisible.test(each.queue().vhost()))
+                        .filter(consumer -> isVisible.test(consumer.queue().vhost()))
                         .count());
     }
 
-    private static <T> Stream<T> all(List<NodeReport> reports, Function<NodeReport, @Nullable List<T>> part) {
-        return reports.stream().map(part).filter(Objects::nonNull).flatMap(List::stream);
+    private static <T> Stream<T> flatten(List<NodeReport> reports, Function<NodeReport, @Nullable List<T>> extractor) {
+        return reports.stream().map(extractor).filter(Objects::nonNull).flatMap(List::stream);
     }
 
     private static QueueTotals plus(QueueTotals a, QueueTotals b) {
@@ -151,41 +159,42 @@ public final class Totals {
     }
 
     /** The numbers of messages in queues. */
-    public static QueueTotals totals(List<QueueReport> queues) {
-        List<QueueFigures> figures = queues.stream().map(QueueReport::figures).toList();
+    public static QueueTotals queueTotals(List<QueueReport> queues) {
+        List<QueueFigures> queueStats =
+                queues.stream().map(QueueReport::figures).toList();
         return new QueueTotals(
-                sum(figures, QueueFigures::messages),
-                rate(figures, QueueFigures::messagesRate),
-                sum(figures, QueueFigures::ready),
-                rate(figures, QueueFigures::readyRate),
-                sum(figures, QueueFigures::unacked),
-                rate(figures, QueueFigures::unackedRate));
+                sum(queueStats, QueueFigures::messages),
+                sumRates(queueStats, QueueFigures::messagesRate),
+                sum(queueStats, QueueFigures::ready),
+                sumRates(queueStats, QueueFigures::readyRate),
+                sum(queueStats, QueueFigures::unacked),
+                sumRates(queueStats, QueueFigures::unackedRate));
     }
 
     /** The sum of a counter. A missing counter counts as 0. */
-    public static <T> long sum(List<T> objects, Function<T, @Nullable Long> figure) {
+    public static <T> long sum(List<T> objects, Function<T, @Nullable Long> metric) {
         long sum = 0;
         for (T object : objects) {
-            Long value = figure.apply(object);
+            Long value = metric.apply(object);
             sum += value == null ? 0 : value;
         }
         return sum;
     }
 
     /** Like {@link #sum(List, Function)}, for the rates. */
-    public static <T> Rate rate(List<T> objects, Function<T, @Nullable Rate> figure) {
+    public static <T> Rate sumRates(List<T> objects, Function<T, @Nullable Rate> metric) {
         Rate sum = Rate.ZERO;
         for (T object : objects) {
-            Rate value = figure.apply(object);
+            Rate value = metric.apply(object);
             sum = value == null ? sum : sum.plus(value);
         }
         return sum;
     }
 
-    static MessageStats sum(Collection<MessageStats> parts) {
+    static MessageStats sum(Collection<MessageStats> statsList) {
         Map<Counter, Count> sums = new EnumMap<>(Counter.class);
-        for (MessageStats part : parts) {
-            part.counts().forEach((counter, count) -> sums.merge(counter, count, Count::plus));
+        for (MessageStats stats : statsList) {
+            stats.counts().forEach((counter, count) -> sums.merge(counter, count, Count::plus));
         }
         return new MessageStats(sums);
     }

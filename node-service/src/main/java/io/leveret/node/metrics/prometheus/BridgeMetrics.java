@@ -12,7 +12,7 @@ import java.util.List;
 record BridgeMetrics(BridgeManager bridges) {
     void write(MetricSelection selection, MetricsWriter out) {
         out.general()
-                .labelled(bridges.summaries(), each -> Labels.of("kind", each.kind()))
+                .labelled(bridges.summaries(), summary -> Labels.of("kind", summary.kind()))
                 .gauge("leveret_bridges", "Shovels, federation links and migration bridges here", BridgeSummary::total)
                 .gauge("leveret_bridges_down", "Bridges whose last attempt has failed", BridgeSummary::down)
                 .gauge("leveret_bridges_blocked", "Bridges whose target accepts no messages", BridgeSummary::blocked);
@@ -20,43 +20,44 @@ record BridgeMetrics(BridgeManager bridges) {
                 .gauge(
                         "leveret_cluster_bridges_invalid",
                         "Definitions of bridges that cannot run anywhere",
-                        bridges.unplanned().size());
-        List<String> links = bridges.here().stream()
-                .filter(each -> each.plan().label().kind() == BridgePlan.Kind.FEDERATION)
-                .map(each -> each.progress().isDown()
+                        bridges.unplannedKinds().size());
+        List<String> linkStates = bridges.localBridges().stream()
+                .filter(bridge -> bridge.plan().label().kind() == BridgePlan.Kind.FEDERATION)
+                .map(bridge -> bridge.progress().isDown()
                         ? "error"
-                        : each.progress().state() == BridgeProgress.State.RUNNING ? "running" : "starting")
+                        : bridge.progress().state() == BridgeProgress.State.RUNNING ? "running" : "starting")
                 .toList();
         out.general()
                 .labelled(List.of("starting", "running", "error"), status -> Labels.of("status", status))
                 .gauge(
                         "rabbitmq_federation_links",
                         "Federation links here",
-                        status -> Collections.frequency(links, status));
-        List<BridgeManager.RunningBridge> selected = bridges.here().stream()
-                .filter(each -> selection.hasVhost(each.plan().label().vhost().value()))
+                        status -> Collections.frequency(linkStates, status));
+        List<BridgeManager.RunningBridge> selected = bridges.localBridges().stream()
+                .filter(bridge ->
+                        selection.hasVhost(bridge.plan().label().vhost().value()))
                 .toList();
         out.family(MetricFamily.BRIDGE_METRICS)
-                .objects(selected, each -> labels(each.plan().label()))
+                .perObject(selected, bridge -> labels(bridge.plan().label()))
                 .gauge(
                         "leveret_bridge_down",
                         "1 if the last attempt has failed",
-                        each -> each.progress().isDown() ? 1 : 0)
+                        bridge -> bridge.progress().isDown() ? 1 : 0)
                 .gauge(
                         "leveret_bridge_messages_held",
                         "Messages taken and not yet confirmed",
-                        BridgeManager.RunningBridge::held)
+                        BridgeManager.RunningBridge::unackedCount)
                 .counter(
                         "leveret_bridge_messages_moved_total",
                         "Messages that the target has accepted",
-                        each -> each.progress().moved(),
-                        bridges.moved());
+                        bridge -> bridge.progress().transferred(),
+                        bridges.transferredCount());
     }
 
     private static Labels labels(BridgePlan.Label label) {
         return Labels.of(
                 "kind",
-                label.kind().word(),
+                label.kind().lowerCaseName(),
                 "vhost",
                 label.vhost().value(),
                 "name",

@@ -26,48 +26,48 @@ import java.util.concurrent.TimeoutException;
 
 /** The metrics of one run of the broker. They come from this node alone, so they need no majority. Any thread. */
 public final class BrokerMetrics {
-    private final LocalStatistics figures;
+    private final LocalStatistics localStatistics;
     private final MetadataStore store;
     private final LocalReplicas replicas;
     private final ConnectionRegistry clients;
-    private final NodeMetrics node;
-    private final MirrorMetrics mirrors;
+    private final NodeMetrics nodeMetrics;
+    private final MirrorMetrics mirrorMetrics;
     private final BridgeMetrics bridges;
-    private final StandbyMetrics standby;
+    private final StandbyMetrics standbyMetrics;
 
     /** Begins to count. Call it when the metadata is up to date, because a log that is replayed would count again. */
     public BrokerMetrics(
-            LocalStatistics figures,
+            LocalStatistics localStatistics,
             MetadataStore store,
             LocalReplicas replicas,
             ConnectionRegistry clients,
             Journal journal,
-            Authenticator logins,
+            Authenticator authenticator,
             BridgeManager bridges,
             ReplicationLinks links) {
-        this.standby = new StandbyMetrics(links);
+        this.standbyMetrics = new StandbyMetrics(links);
         this.bridges = new BridgeMetrics(bridges);
-        this.figures = figures;
+        this.localStatistics = localStatistics;
         this.store = store;
         this.replicas = replicas;
         this.clients = clients;
-        PlacementCounts changes = new PlacementCounts(store.localNode());
-        store.addListener(changes);
-        this.node = new NodeMetrics(figures, clients, journal, logins);
-        this.mirrors = new MirrorMetrics(store, replicas, changes);
+        PlacementCounts placementCounts = new PlacementCounts(store.localNode());
+        store.addListener(placementCounts);
+        this.nodeMetrics = new NodeMetrics(localStatistics, clients, journal, authenticator);
+        this.mirrorMetrics = new MirrorMetrics(store, replicas, placementCounts);
     }
 
     /** Asks the event loops, and blocks until they have answered. */
-    Scrape scrape(MetricSelection selection, Duration longest)
+    Scrape scrape(MetricSelection selection, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException {
         var connections = clients.connections().toCompletableFuture();
         var channels = clients.channels().toCompletableFuture();
-        var readings = replicas.readings().toCompletableFuture();
-        CompletableFuture.allOf(connections, channels, readings).get(longest.toNanos(), TimeUnit.NANOSECONDS);
+        var replicaStatistics = replicas.collectStatistics().toCompletableFuture();
+        CompletableFuture.allOf(connections, channels, replicaStatistics).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         ClusterImage image = store.cluster();
         List<QueueMetricsSnapshot> queues = new ArrayList<>();
-        Map<QueueName, Long> abandoned = new HashMap<>();
-        for (ReplicaStatistics each : readings.join()) {
+        Map<QueueName, Long> abandonedCounts = new HashMap<>();
+        for (ReplicaStatistics each : replicaStatistics.join()) {
             QueuePlacement placement = image.placement(each.incarnation());
             if (placement == null
                     || !selection.hasVhost(placement.queue().vhost().value())) {
@@ -77,30 +77,33 @@ public final class BrokerMetrics {
             ReplicationStatus status = each.status();
             if (statistics != null && status != null) {
                 queues.add(new QueueMetricsSnapshot(
-                        placement, statistics, status, figures.consumerCapacity(placement.queue(), statistics)));
+                        placement,
+                        statistics,
+                        status,
+                        localStatistics.consumerCapacity(placement.queue(), statistics)));
             } else if (placement.isAbandoned(store.localNode())) {
-                abandoned.put(placement.queue(), each.held());
+                abandonedCounts.put(placement.queue(), each.messageCount());
             }
         }
         return new Scrape(
                 image,
                 connections.join().stream()
-                        .filter(each -> selection.hasVhost(each.vhost()))
+                        .filter(statistics -> selection.hasVhost(statistics.vhost()))
                         .toList(),
                 channels.join().stream()
-                        .filter(each -> selection.hasVhost(each.vhost()))
+                        .filter(statistics -> selection.hasVhost(statistics.vhost()))
                         .toList(),
                 queues,
-                abandoned);
+                abandonedCounts);
     }
 
     void write(Scrape scrape, MetricSelection selection, MetricsWriter out) {
-        node.write(scrape, out);
+        nodeMetrics.write(scrape, out);
         new ClientMetrics(clients.totals()).write(scrape, out);
         new QueueMetrics(clients.totals(), replicas.totals()).write(scrape, out);
-        mirrors.write(scrape, out);
+        mirrorMetrics.write(scrape, out);
         bridges.write(selection, out);
-        standby.write(selection, out);
+        standbyMetrics.write(selection, out);
         if (selection.isDetailed()) {
             DefinitionMetrics.write(scrape.image().definitions(), selection, out);
         }

@@ -1,6 +1,5 @@
 package io.leveret.node.metrics.prometheus;
 
-import com.rabbitmq.client.AMQP;
 import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.clients.ChannelStatistics;
 import io.leveret.node.clients.ClientTotals;
@@ -14,26 +13,26 @@ import java.util.stream.Stream;
 
 /** The metrics of the connections and channels of this node, wherever their queues are led. Any thread. */
 record ClientMetrics(ClientTotals totals) {
-    private static final Labels AMQP = Labels.of("protocol", LoginAttempts.AMQP);
+    private static final Labels AMQP_LABELS = Labels.of("protocol", LoginAttempts.AMQP);
 
     /** The counts of a channel for one exchange or queue. */
     private record ChannelCounts<T>(ChannelStatistics channel, T counts) {}
 
     void write(Scrape scrape, MetricsWriter out) {
-        connections(scrape.connections(), out);
-        channels(scrape.channels(), out);
-        publishes(scrape.channels(), out);
-        deliveries(scrape.channels(), out);
-        globalPublishes(scrape.channels(), out);
-        globalDeliveries(out);
+        writeConnections(scrape.connections(), out);
+        writeChannels(scrape.channels(), out);
+        writePublishes(scrape.channels(), out);
+        writeDeliveries(scrape.channels(), out);
+        writeGlobalPublishes(scrape.channels(), out);
+        writeGlobalDeliveries(out);
     }
 
-    private void connections(List<ConnectionStatistics> connections, MetricsWriter out) {
+    private void writeConnections(List<ConnectionStatistics> connections, MetricsWriter out) {
         // RabbitMQ calls the label of a connection "channel", too.
-        Function<ConnectionStatistics, Labels> labels = each -> Labels.of("channel", each.name());
+        Function<ConnectionStatistics, Labels> labels = statistics -> Labels.of("channel", statistics.name());
         out.general().gauge("rabbitmq_connections", "Open connections", connections.size());
         out.family(MetricFamily.CONNECTION_COARSE_METRICS)
-                .objects(connections, labels)
+                .perObject(connections, labels)
                 .counter(
                         "rabbitmq_connection_incoming_bytes_total",
                         "Bytes from clients",
@@ -45,7 +44,7 @@ record ClientMetrics(ClientTotals totals) {
                         ConnectionStatistics::sentBytes,
                         totals.get(Total.SENT_BYTES));
         out.family(MetricFamily.CONNECTION_METRICS)
-                .objects(connections, labels)
+                .perObject(connections, labels)
                 .counter(
                         "rabbitmq_connection_incoming_packets_total",
                         "Frames from clients",
@@ -63,16 +62,16 @@ record ClientMetrics(ClientTotals totals) {
                 .gauge("rabbitmq_connection_channels", "Channels of the connection", ConnectionStatistics::channels);
     }
 
-    private static void channels(List<ChannelStatistics> channels, MetricsWriter out) {
+    private static void writeChannels(List<ChannelStatistics> channels, MetricsWriter out) {
         out.general()
                 .gauge("rabbitmq_channels", "Open channels", channels.size())
-                .gauge("rabbitmq_consumers", "Consumers of this node's clients", consumers(channels));
+                .gauge("rabbitmq_consumers", "Consumers of this node's clients", consumerCount(channels));
         out.family(MetricFamily.CHANNEL_METRICS)
-                .objects(channels, each -> Labels.of("channel", each.name()))
+                .perObject(channels, statistics -> Labels.of("channel", statistics.name()))
                 .gauge(
                         "rabbitmq_channel_consumers",
                         "Consumers of the channel",
-                        each -> each.consumers().size())
+                        statistics -> statistics.consumers().size())
                 .gauge("rabbitmq_channel_messages_unacked", "Unsettled deliveries", ChannelStatistics::unacked)
                 .gauge(
                         "rabbitmq_channel_messages_unconfirmed",
@@ -90,84 +89,87 @@ record ClientMetrics(ClientTotals totals) {
                 .gauge("rabbitmq_channel_prefetch", "Prefetch of the whole channel", ChannelStatistics::globalPrefetch);
     }
 
-    private void publishes(List<ChannelStatistics> channels, MetricsWriter out) {
+    private void writePublishes(List<ChannelStatistics> channels, MetricsWriter out) {
         MetricsWriter.Section family = out.family(MetricFamily.CHANNEL_EXCHANGE_METRICS);
-        family.objects(
-                        uses(channels, ChannelStatistics::exchanges),
-                        use -> labels(use.channel).add("exchange", use.counts.exchange()))
+        family.perObject(
+                        flattenCounts(channels, ChannelStatistics::exchanges),
+                        row -> labels(row.channel).add("exchange", row.counts.exchange()))
                 .counter(
                         "rabbitmq_channel_messages_published_total",
                         "Publishes",
-                        use -> use.counts.publishIn(),
+                        row -> row.counts.publishIn(),
                         totals.get(Total.PUBLISHED))
                 .counter(
                         "rabbitmq_channel_messages_unroutable_returned_total",
                         "Mandatory publishes that reached no queue",
-                        use -> use.counts.returned(),
+                        row -> row.counts.returned(),
                         totals.get(Total.RETURNED))
                 .counter(
                         "rabbitmq_channel_messages_unroutable_dropped_total",
                         "Other publishes that reached no queue",
-                        use -> use.counts.dropped(),
+                        row -> row.counts.dropped(),
                         totals.get(Total.DROPPED));
-        family.objects(channels, ClientMetrics::labels)
+        family.perObject(channels, ClientMetrics::labels)
                 .counter(
                         "rabbitmq_channel_messages_confirmed_total",
                         "Publishes answered with ack or nack",
-                        each -> each.counters().confirmed(),
+                        statistics -> statistics.counters().confirmed(),
                         totals.get(Total.CONFIRMED));
     }
 
-    private void deliveries(List<ChannelStatistics> channels, MetricsWriter out) {
+    private void writeDeliveries(List<ChannelStatistics> channels, MetricsWriter out) {
         out.family(MetricFamily.CHANNEL_QUEUE_METRICS)
-                .objects(
-                        uses(channels, ChannelStatistics::deliveries),
-                        use -> labels(use.channel).add("queue", use.counts.queue()))
+                .perObject(
+                        flattenCounts(channels, ChannelStatistics::deliveries),
+                        row -> labels(row.channel).add("queue", row.counts.queue()))
                 .counter(
                         "rabbitmq_channel_get_ack_total",
                         "Gets that need an ack",
-                        use -> use.counts.got(),
-                        totals.get(Total.GOT))
+                        row -> row.counts.gets(),
+                        totals.get(Total.GETS))
                 .counter(
                         "rabbitmq_channel_get_total",
                         "Gets that need no ack",
-                        use -> use.counts.gotNoAck(),
-                        totals.get(Total.GOT_NO_ACK))
+                        row -> row.counts.getsNoAck(),
+                        totals.get(Total.GETS_NO_ACK))
                 .counter(
                         "rabbitmq_channel_get_empty_total",
                         "Gets that found no message",
-                        use -> use.counts.gotEmpty(),
-                        totals.get(Total.GOT_EMPTY))
+                        row -> row.counts.emptyGets(),
+                        totals.get(Total.EMPTY_GETS))
                 .counter(
                         "rabbitmq_channel_messages_delivered_ack_total",
                         "Deliveries that need an ack",
-                        use -> use.counts.delivered(),
+                        row -> row.counts.delivered(),
                         totals.get(Total.DELIVERED))
                 .counter(
                         "rabbitmq_channel_messages_delivered_total",
                         "Deliveries that need no ack",
-                        use -> use.counts.deliveredNoAck(),
+                        row -> row.counts.deliveredNoAck(),
                         totals.get(Total.DELIVERED_NO_ACK))
                 .counter(
                         "rabbitmq_channel_messages_redelivered_total",
                         "Deliveries and gets marked as redelivered",
-                        use -> use.counts.redelivered(),
+                        row -> row.counts.redelivered(),
                         totals.get(Total.REDELIVERED))
                 .counter(
                         "rabbitmq_channel_messages_acked_total",
                         "Messages that clients acked",
-                        use -> use.counts.acked(),
+                        row -> row.counts.acked(),
                         totals.get(Total.ACKED));
     }
 
-    private void globalPublishes(List<ChannelStatistics> channels, MetricsWriter out) {
+    private void writeGlobalPublishes(List<ChannelStatistics> channels, MetricsWriter out) {
         long publishers = channels.stream()
-                .filter(each -> each.counters().published() > 0)
+                .filter(statistics -> statistics.counters().published() > 0)
                 .count();
         out.general()
-                .labelled(List.of(totals), all -> AMQP)
-                .gauge("rabbitmq_global_publishers", "Open channels that have published", all -> publishers)
-                .gauge("rabbitmq_global_consumers", "Consumers of this node's clients", all -> consumers(channels))
+                .labelled(List.of(totals), clientTotals -> AMQP_LABELS)
+                .gauge("rabbitmq_global_publishers", "Open channels that have published", clientTotals -> publishers)
+                .gauge(
+                        "rabbitmq_global_consumers",
+                        "Consumers of this node's clients",
+                        clientTotals -> consumerCount(channels))
                 .counter("rabbitmq_global_messages_received_total", "Publishes", sum(Total.PUBLISHED))
                 .counter(
                         "rabbitmq_global_messages_received_confirm_total",
@@ -188,13 +190,13 @@ record ClientMetrics(ClientTotals totals) {
                         sum(Total.DROPPED));
     }
 
-    private void globalDeliveries(MetricsWriter out) {
+    private void writeGlobalDeliveries(MetricsWriter out) {
         out.general()
-                .labelled(List.of(totals), all -> AMQP.merge(QueueMetrics.TYPE))
+                .labelled(List.of(totals), clientTotals -> AMQP_LABELS.merge(QueueMetrics.QUEUE_TYPE_LABELS))
                 .counter(
                         "rabbitmq_global_messages_delivered_total",
                         "Deliveries and gets",
-                        sum(Total.DELIVERED, Total.DELIVERED_NO_ACK, Total.GOT, Total.GOT_NO_ACK))
+                        sum(Total.DELIVERED, Total.DELIVERED_NO_ACK, Total.GETS, Total.GETS_NO_ACK))
                 .counter(
                         "rabbitmq_global_messages_delivered_consume_manual_ack_total",
                         "Deliveries that need an ack",
@@ -206,12 +208,13 @@ record ClientMetrics(ClientTotals totals) {
                 .counter(
                         "rabbitmq_global_messages_delivered_get_manual_ack_total",
                         "Gets that need an ack",
-                        sum(Total.GOT))
+                        sum(Total.GETS))
                 .counter(
                         "rabbitmq_global_messages_delivered_get_auto_ack_total",
                         "Gets that need no ack",
-                        sum(Total.GOT_NO_ACK))
-                .counter("rabbitmq_global_messages_get_empty_total", "Gets that found no message", sum(Total.GOT_EMPTY))
+                        sum(Total.GETS_NO_ACK))
+                .counter(
+                        "rabbitmq_global_messages_get_empty_total", "Gets that found no message", sum(Total.EMPTY_GETS))
                 .counter(
                         "rabbitmq_global_messages_redelivered_total",
                         "Deliveries and gets marked as redelivered",
@@ -220,22 +223,25 @@ record ClientMetrics(ClientTotals totals) {
                         "rabbitmq_global_messages_acknowledged_total", "Messages that clients acked", sum(Total.ACKED));
     }
 
-    private static ToDoubleFunction<ClientTotals> sum(Total... parts) {
-        return all -> Stream.of(parts).mapToLong(all::get).sum();
+    private static ToDoubleFunction<ClientTotals> sum(Total... summands) {
+        return clientTotals -> Stream.of(summands).mapToLong(clientTotals::get).sum();
     }
 
-    private static int consumers(List<ChannelStatistics> channels) {
-        return channels.stream().mapToInt(each -> each.consumers().size()).sum();
+    private static int consumerCount(List<ChannelStatistics> channels) {
+        return channels.stream()
+                .mapToInt(statistics -> statistics.consumers().size())
+                .sum();
     }
 
     private static Labels labels(ChannelStatistics channel) {
         return Labels.of("channel", channel.name(), "vhost", channel.vhost());
     }
 
-    private static <T> List<ChannelCounts<T>> uses(
-            List<ChannelStatistics> channels, Function<ChannelStatistics, List<T>> part) {
+    private static <T> List<ChannelCounts<T>> flattenCounts(
+            List<ChannelStatistics> channels, Function<ChannelStatistics, List<T>> extractor) {
         return channels.stream()
-                .flatMap(channel -> part.apply(channel).stream().map(counts -> new ChannelCounts<>(channel, counts)))
+                .flatMap(channel ->
+                        extractor.apply(channel).stream().map(counts -> new ChannelCounts<>(channel, counts)))
                 .toList();
     }
 }

@@ -13,24 +13,24 @@ final class DefinitionMetrics {
 
     static void write(DefinitionsImage image, MetricSelection selection, MetricsWriter out) {
         List<VhostName> vhosts = image.vhosts().keySet().stream()
-                .filter(each -> selection.hasVhost(each.value()))
+                .filter(vhost -> selection.hasVhost(vhost.value()))
                 .toList();
         List<ExchangeDefinition> exchanges = vhosts.stream()
-                .flatMap(each -> image.exchanges(each).values().stream())
-                .filter(each -> !each.name().value().isEmpty())
+                .flatMap(vhost -> image.exchanges(vhost).values().stream())
+                .filter(exchange -> !exchange.name().value().isEmpty())
                 .toList();
-        out.ofCluster(MetricFamily.VHOST_STATUS)
-                .labelled(vhosts, each -> Labels.of("vhost", each.value()))
-                .gauge("rabbitmq_cluster_vhost_status", "1 for each vhost, because none stops by itself", each -> 1);
-        out.ofCluster(MetricFamily.EXCHANGE_NAMES)
+        out.clusterWide(MetricFamily.VHOST_STATUS)
+                .labelled(vhosts, vhost -> Labels.of("vhost", vhost.value()))
+                .gauge("rabbitmq_cluster_vhost_status", "1 for each vhost, because none stops by itself", vhost -> 1);
+        out.clusterWide(MetricFamily.EXCHANGE_NAMES)
                 .labelled(exchanges, DefinitionMetrics::labels)
-                .gauge("rabbitmq_cluster_exchange_name", "1 for each exchange", each -> 1);
-        out.ofCluster(MetricFamily.EXCHANGE_BINDINGS)
+                .gauge("rabbitmq_cluster_exchange_name", "1 for each exchange", exchange -> 1);
+        out.clusterWide(MetricFamily.EXCHANGE_BINDINGS)
                 .labelled(exchanges, DefinitionMetrics::labels)
                 .gauge(
                         "rabbitmq_cluster_exchange_bindings",
                         "Bindings from the exchange",
-                        each -> image.bindingsFrom(each.name()).size());
+                        exchange -> image.bindingsFrom(exchange.name()).size());
     }
 
     private static Labels labels(ExchangeDefinition exchange) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JvmMetrics implements AutoCloseable {
     private @Nullable PrometheusMeterRegistry registry;
-    private List<Runnable> ends = List.of();
+    private List<Runnable> closeActions = List.of();
 
     synchronized MetricSnapshots scrape() {
         if (registry == null) {
@@ -39,14 +39,14 @@ final class JvmMetrics implements AutoCloseable {
         meters.config()
                 .meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"))
                 .meterFilter(MeterFilter.denyNameStartsWith("system"));
-        JvmGcMetrics collections = new JvmGcMetrics();
-        JvmHeapPressureMetrics pressure = new JvmHeapPressureMetrics();
-        LogbackMetrics lines = new LogbackMetrics();
-        ends = List.of(collections::close, pressure::close, lines::close, meters::close);
+        JvmGcMetrics gcMetrics = new JvmGcMetrics();
+        JvmHeapPressureMetrics heapPressureMetrics = new JvmHeapPressureMetrics();
+        LogbackMetrics logMetrics = new LogbackMetrics();
+        closeActions = List.of(gcMetrics::close, heapPressureMetrics::close, logMetrics::close, meters::close);
         List<MeterBinder> binders = List.of(
-                collections,
-                pressure,
-                lines,
+                gcMetrics,
+                heapPressureMetrics,
+                logMetrics,
                 new ClassLoaderMetrics(),
                 new JvmInfoMetrics(),
                 new JvmMemoryMetrics(),
@@ -60,6 +60,6 @@ final class JvmMetrics implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        ends.forEach(Runnable::run);
+        closeActions.forEach(Runnable::run);
     }
 }

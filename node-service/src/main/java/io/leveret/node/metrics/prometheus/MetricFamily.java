@@ -33,9 +33,9 @@ enum MetricFamily {
     STANDBY_METRICS;
 
     /** @throws IllegalArgumentException when there is no family of this name */
-    static MetricFamily named(String name) {
+    static MetricFamily fromName(String name) {
         return Stream.of(values())
-                .filter(each -> each.toString().equals(name))
+                .filter(family -> family.toString().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "there is no family '" + name + "'; choose from " + List.of(values())));

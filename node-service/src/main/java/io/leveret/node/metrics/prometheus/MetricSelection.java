@@ -28,7 +28,7 @@ record MetricSelection(Form form, Set<MetricFamily> families, Set<String> vhosts
     static MetricSelection detailed(List<String> families, List<String> vhosts) {
         return new MetricSelection(
                 Form.DETAILED,
-                families.stream().map(MetricFamily::named).collect(Collectors.toSet()),
+                families.stream().map(MetricFamily::fromName).collect(Collectors.toSet()),
                 Set.copyOf(vhosts));
     }
 
@@ -36,8 +36,8 @@ record MetricSelection(Form form, Set<MetricFamily> families, Set<String> vhosts
         return form == Form.DETAILED;
     }
 
-    boolean hasAny(MetricFamily... wanted) {
-        return Stream.of(wanted).anyMatch(families::contains);
+    boolean hasAny(MetricFamily... candidates) {
+        return Stream.of(candidates).anyMatch(families::contains);
     }
 
     boolean hasVhost(String vhost) {

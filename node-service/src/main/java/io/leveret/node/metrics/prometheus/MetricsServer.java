@@ -20,49 +20,49 @@ import org.springframework.boot.web.server.WebServerException;
 
 /**
  * The HTTP servers for metrics. They ask for no password, so they share no thread and no socket with the control API.
- * One thread. Bound: {@link #SCRAPES_MAX} requests at a time, and {@link #SOCKETS_MAX} connections, for each port.
+ * One thread. Bound: {@link #MAX_CONCURRENT_SCRAPES} requests at a time, and {@link #MAX_SOCKETS} connections, for each port.
  */
 public final class MetricsServer implements AutoCloseable {
     /** Each scrape holds the figures of all queues and channels. Further ones wait. */
-    private static final int SCRAPES_MAX = 3;
+    private static final int MAX_CONCURRENT_SCRAPES = 3;
 
     /** These come out of the file descriptors that the AMQP server leaves free. */
-    private static final int SOCKETS_MAX = 64;
+    private static final int MAX_SOCKETS = 64;
 
-    private static final int SILENCE_MILLIS_MAX = 10_000;
+    private static final int IDLE_TIMEOUT_MILLIS = 10_000;
 
     private final List<WebServer> servers = new ArrayList<>();
-    private final JvmMetrics meters = new JvmMetrics();
+    private final JvmMetrics jvmMetrics = new JvmMetrics();
 
     /**
      * Opens the ports.
      *
-     * @param running the metrics of the broker, while it runs
-     * @param setAside the number of messages that the node has set aside, if it is known
+     * @param brokerMetrics the metrics of the broker, while it runs
+     * @param setAsideCount the number of messages that the node has set aside, if it is known
      * @throws IllegalStateException when a port is taken, or a certificate cannot be used
      */
     public MetricsServer(
             List<MetricsEndpoint> endpoints,
-            Supplier<Optional<BrokerMetrics>> running,
-            Supplier<Optional<Long>> setAside) {
-        for (MetricsEndpoint each : endpoints) {
-            MetricsServlet servlet = new MetricsServlet(each, running, setAside, meters);
+            Supplier<Optional<BrokerMetrics>> brokerMetrics,
+            Supplier<Optional<Long>> setAsideCount) {
+        for (MetricsEndpoint endpoint : endpoints) {
+            MetricsServlet servlet = new MetricsServlet(endpoint, brokerMetrics, setAsideCount, jvmMetrics);
             try {
-                WebServer server = factory(each)
+                WebServer server = createFactory(endpoint)
                         .getWebServer(context ->
                                 context.addServlet("metrics", servlet).addMapping("/*"));
                 servers.add(server);
                 server.start();
             } catch (WebServerException | IllegalStateException | UncheckedIOException e) {
                 close();
-                String setting = each.tls() == null ? "LEVERET_METRICS_PORT" : "LEVERET_METRICS_TLS_PORT";
+                String setting = endpoint.tls() == null ? "LEVERET_METRICS_PORT" : "LEVERET_METRICS_TLS_PORT";
                 throw new ListenException(
-                        "metrics", each.address(), e, "Set " + setting + " to another port, or to none");
+                        "metrics", endpoint.address(), e, "Set " + setting + " to another port, or to none");
             }
         }
     }
 
-    private static TomcatServletWebServerFactory factory(MetricsEndpoint endpoint) {
+    private static TomcatServletWebServerFactory createFactory(MetricsEndpoint endpoint) {
         TomcatServletWebServerFactory factory =
                 new TomcatServletWebServerFactory(endpoint.address().getPort());
         factory.setProtocol(AnyHostName.class.getName());
@@ -72,19 +72,19 @@ public final class MetricsServer implements AutoCloseable {
         factory.setCompression(compression);
         TlsFiles tls = endpoint.tls();
         if (tls != null) {
-            factory.setSsl(ssl(tls, endpoint.tlsVersions()));
+            factory.setSsl(sslConfig(tls, endpoint.tlsVersions()));
         }
         factory.addConnectorCustomizers(connector -> {
             AbstractProtocol<?> protocol = (AbstractProtocol<?>) connector.getProtocolHandler();
             protocol.setMinSpareThreads(1);
-            protocol.setMaxThreads(SCRAPES_MAX);
-            protocol.setMaxConnections(SOCKETS_MAX);
-            protocol.setConnectionTimeout(SILENCE_MILLIS_MAX);
+            protocol.setMaxThreads(MAX_CONCURRENT_SCRAPES);
+            protocol.setMaxConnections(MAX_SOCKETS);
+            protocol.setConnectionTimeout(IDLE_TIMEOUT_MILLIS);
         });
         return factory;
     }
 
-    private static Ssl ssl(TlsFiles files, List<String> versions) {
+    private static Ssl sslConfig(TlsFiles files, List<String> versions) {
         Ssl ssl = new Ssl();
         ssl.setCertificate(files.certificate().toUri().toString());
         try {
@@ -93,9 +93,9 @@ public final class MetricsServer implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         ssl.setEnabledProtocols(versions.toArray(String[]::new));
-        Path authorities = files.authorities();
-        if (authorities != null) {
-            ssl.setTrustCertificate(authorities.toUri().toString());
+        Path caFile = files.authorities();
+        if (caFile != null) {
+            ssl.setTrustCertificate(caFile.toUri().toString());
             ssl.setClientAuth(Ssl.ClientAuth.NEED);
         }
         return ssl;
@@ -107,6 +107,6 @@ public final class MetricsServer implements AutoCloseable {
             each.stop();
             each.destroy();
         }
-        meters.close();
+        jvmMetrics.close();
     }
 }

@@ -55,7 +55,7 @@ final class MetricsWriter {
     }
 
     /** Metrics that are the same on all nodes. Only the detailed form has them. */
-    Section ofCluster(MetricFamily family) {
+    Section clusterWide(MetricFamily family) {
         return new Section(selection.isDetailed() && selection.hasAny(family), false);
     }
 
@@ -65,11 +65,11 @@ final class MetricsWriter {
     }
 
     /** Makes one series. If that fails, the others are still written. */
-    private void attempt(String metric, Object of, Runnable series) {
-        Throwable fault = FaultIsolation.faultOf(series);
+    private void tryBuildSeries(String metric, Object subject, Runnable series) {
+        Throwable failure = FaultIsolation.runCatching(series);
         // One fault may concern every object, at every scrape.
-        if (fault != null && ++failures == 1) {
-            LOG.error("cannot compute the metric {} for {}, so the scrape omits it", metric, of, fault);
+        if (failure != null && ++failures == 1) {
+            LOG.error("cannot compute the metric {} for {}, so the scrape omits it", metric, subject, failure);
         }
     }
 
@@ -85,18 +85,18 @@ final class MetricsWriter {
     /** Metrics that are selected together. Those that are not selected write nothing. */
     final class Section {
         private final boolean isSelected;
-        private final boolean isRenamed;
+        private final boolean usesDetailedNames;
 
-        private Section(boolean isSelected, boolean isRenamed) {
+        private Section(boolean isSelected, boolean usesDetailedNames) {
             this.isSelected = isSelected;
-            this.isRenamed = isRenamed;
+            this.usesDetailedNames = usesDetailedNames;
         }
 
         /** Metrics with a value for each of these objects, which the form of sums joins into one. */
-        <T> Rows<T> objects(Collection<T> objects, Function<T, Labels> labels) {
-            boolean isSummed = selection.form() == MetricSelection.Form.SUMS;
+        <T> Rows<T> perObject(Collection<T> objects, Function<T, Labels> labels) {
+            boolean isAggregated = selection.form() == MetricSelection.Form.SUMS;
             return new Rows<>(
-                    this, isSelected ? objects : List.of(), isSummed ? each -> Labels.EMPTY : labels, isSummed);
+                    this, isSelected ? objects : List.of(), isAggregated ? each -> Labels.EMPTY : labels, isAggregated);
         }
 
         /** Metrics that keep their labels in every form. */
@@ -119,7 +119,7 @@ final class MetricsWriter {
         /** RabbitMQ gives some metrics no type. */
         Section untyped(String name, String help, Labels labels, boolean isSet) {
             return emit(UnknownSnapshot.builder()
-                    .name(shown(name))
+                    .name(exportedName(name))
                     .help(help)
                     .dataPoint(new UnknownSnapshot.UnknownDataPointSnapshot(isSet ? 1 : 0, labels, null))
                     .build());
@@ -127,7 +127,7 @@ final class MetricsWriter {
 
         private Section gauge(String name, String help, Map<Labels, Double> series) {
             GaugeSnapshot.Builder metric =
-                    GaugeSnapshot.builder().name(shown(name)).help(help);
+                    GaugeSnapshot.builder().name(exportedName(name)).help(help);
             series.forEach(
                     (labels, value) -> metric.dataPoint(new GaugeSnapshot.GaugeDataPointSnapshot(value, labels, null)));
             return emit(metric.build());
@@ -136,17 +136,17 @@ final class MetricsWriter {
         private Section counter(String name, String help, Map<Labels, Double> series) {
             // The writer appends the suffix.
             CounterSnapshot.Builder metric = CounterSnapshot.builder()
-                    .name(shown(name).replaceFirst("_total$", ""))
+                    .name(exportedName(name).replaceFirst("_total$", ""))
                     .help(help);
-            series.forEach((labels, value) -> attempt(
+            series.forEach((labels, value) -> tryBuildSeries(
                     name,
                     labels,
                     () -> metric.dataPoint(new CounterSnapshot.CounterDataPointSnapshot(value, labels, null, 0))));
             return emit(metric.build());
         }
 
-        private String shown(String name) {
-            return isRenamed ? name.replaceFirst("_", "_detailed_") : name;
+        private String exportedName(String name) {
+            return usesDetailedNames ? name.replaceFirst("_", "_detailed_") : name;
         }
 
         private Section emit(MetricSnapshot metric) {
@@ -162,13 +162,13 @@ final class MetricsWriter {
         private final Section section;
         private final List<T> rows = new ArrayList<>();
         private final List<Labels> labels = new ArrayList<>();
-        private final boolean isSummed;
+        private final boolean isAggregated;
 
-        private Rows(Section section, Collection<T> rows, Function<T, Labels> labels, boolean isSummed) {
+        private Rows(Section section, Collection<T> rows, Function<T, Labels> labels, boolean isAggregated) {
             this.section = section;
-            this.isSummed = isSummed;
+            this.isAggregated = isAggregated;
             for (T row : rows) {
-                attempt("with labels", "an object", () -> {
+                tryBuildSeries("with labels", "an object", () -> {
                     this.labels.add(labels.apply(row));
                     this.rows.add(row);
                 });
@@ -179,9 +179,9 @@ final class MetricsWriter {
             return gauge(name, help, value, Double::sum);
         }
 
-        /** @param join makes one value of two, for a figure whose sum would mean nothing */
-        Rows<T> gauge(String name, String help, ToDoubleFunction<T> value, BinaryOperator<Double> join) {
-            section.gauge(name, help, series(name, value, join));
+        /** @param combiner makes one value of two, for a figure whose sum would mean nothing */
+        Rows<T> gauge(String name, String help, ToDoubleFunction<T> value, BinaryOperator<Double> combiner) {
+            section.gauge(name, help, series(name, value, combiner));
             return this;
         }
 
@@ -192,23 +192,23 @@ final class MetricsWriter {
 
         /** @param total the sum with the objects that are gone: Prometheus takes a counter that falls for a restart */
         Rows<T> counter(String name, String help, ToDoubleFunction<T> value, double total) {
-            section.counter(name, help, isSummed ? Map.of(Labels.EMPTY, total) : series(name, value, Double::sum));
+            section.counter(name, help, isAggregated ? Map.of(Labels.EMPTY, total) : series(name, value, Double::sum));
             return this;
         }
 
-        private Map<Labels, Double> series(String name, ToDoubleFunction<T> value, BinaryOperator<Double> join) {
+        private Map<Labels, Double> series(String name, ToDoubleFunction<T> value, BinaryOperator<Double> combiner) {
             Map<Labels, Double> series = new HashMap<>();
-            for (int at = 0; at < rows.size(); at++) {
-                T row = rows.get(at);
-                Labels own = labels.get(at);
-                attempt(name, own, () -> {
-                    double figure = value.applyAsDouble(row);
-                    if (!Double.isNaN(figure)) {
-                        series.merge(own, figure, join);
+            for (int i = 0; i < rows.size(); i++) {
+                T row = rows.get(i);
+                Labels rowLabels = labels.get(i);
+                tryBuildSeries(name, rowLabels, () -> {
+                    double sample = value.applyAsDouble(row);
+                    if (!Double.isNaN(sample)) {
+                        series.merge(rowLabels, sample, combiner);
                     }
                 });
             }
-            return isSummed && series.isEmpty() ? Map.of(Labels.EMPTY, 0.0) : series;
+            return isAggregated && series.isEmpty() ? Map.of(Labels.EMPTY, 0.0) : series;
         }
     }
 }

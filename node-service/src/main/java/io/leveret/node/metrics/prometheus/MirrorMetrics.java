@@ -18,42 +18,47 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Leveret's own metrics: how safe the messages are. Any thread. */
-record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCounts changes) {
+record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCounts placementCounts) {
     /** How far one mirror is behind its leader. */
     private record Lag(QueueMetricsSnapshot queue, NodeName node, long messages, long bytes, boolean isSynchronising) {
         static Lag of(QueueMetricsSnapshot queue, NodeName node) {
-            for (ReplicationStatus.Mirror each : queue.replication().mirrors()) {
-                if (each.node().equals(node)) {
+            for (ReplicationStatus.Mirror mirror : queue.replication().mirrors()) {
+                if (mirror.node().equals(node)) {
                     return new Lag(
                             queue,
                             node,
-                            each.missing() + each.unansweredEvents(),
-                            each.bytesLeft() + each.unansweredBytes(),
-                            each.isSynchronising());
+                            mirror.missingCount() + mirror.unackedEvents(),
+                            mirror.remainingBytes() + mirror.unackedBytes(),
+                            mirror.isSynchronising());
                 }
             }
             // Without a session, all that is known is whether the mirror has what was committed.
             return queue.placement().isInSync(node)
-                    ? new Lag(queue, node, queue.replication().uncommitted(), 0, false)
+                    ? new Lag(queue, node, queue.replication().uncommittedEvents(), 0, false)
                     : new Lag(queue, node, queue.messages(), queue.bytes(), false);
         }
     }
 
     void write(Scrape scrape, MetricsWriter out) {
-        cluster(scrape.image(), out.general());
-        node(out.general());
-        queues(scrape, out.family(MetricFamily.MIRROR_METRICS));
-        mirrors(scrape.queues(), out.family(MetricFamily.MIRROR_METRICS));
+        writeCluster(scrape.image(), out.general());
+        writeNode(out.general());
+        writeQueues(scrape, out.family(MetricFamily.MIRROR_METRICS));
+        writeMirrors(scrape.queues(), out.family(MetricFamily.MIRROR_METRICS));
     }
 
-    private static void cluster(ClusterImage image, MetricsWriter.Section out) {
+    private static void writeCluster(ClusterImage image, MetricsWriter.Section out) {
         Collection<QueuePlacement> queues = image.placements().values();
         long live = image.nodes().values().stream().filter(ClusterNode::isLive).count();
-        long leaderless = queues.stream().filter(each -> each.leader() == null).count();
-        long abandoned =
-                queues.stream().mapToLong(each -> each.abandoned().size()).sum();
+        long leaderless =
+                queues.stream().filter(placement -> placement.leader() == null).count();
+        long abandoned = queues.stream()
+                .mapToLong(placement -> placement.abandoned().size())
+                .sum();
         long incomplete = new SafetyAnalysis(image)
-                .incomplete().values().stream().flatMap(List::stream).distinct().count();
+                .incompleteQueuesByNode().values().stream()
+                        .flatMap(List::stream)
+                        .distinct()
+                        .count();
         out.gauge("leveret_cluster_nodes", "Nodes of the cluster", image.nodes().size())
                 .gauge("leveret_cluster_nodes_up", "Nodes that the cluster has recorded as up", live)
                 .gauge(
@@ -71,15 +76,21 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                         abandoned);
     }
 
-    private void node(MetricsWriter.Section out) {
+    private void writeNode(MetricsWriter.Section out) {
         out.flag("leveret_node_paused", "1 while this node has no majority", !store.hasMajority())
                 .flag("leveret_node_raft_leader", "1 on the Raft leader of the metadata", store.isRaftLeader())
                 .gauge(
                         "leveret_replicas_faulty",
                         "Replicas here that are broken or have lost messages",
-                        replicas.faults().size())
-                .counter("leveret_mirror_syncs_total", "Times that a mirror joined an in-sync set", changes.joined())
-                .counter("leveret_mirror_sync_losses_total", "Times that a mirror left an in-sync set", changes.left())
+                        replicas.failures().size())
+                .counter(
+                        "leveret_mirror_syncs_total",
+                        "Times that a mirror joined an in-sync set",
+                        placementCounts.inSyncJoins())
+                .counter(
+                        "leveret_mirror_sync_losses_total",
+                        "Times that a mirror left an in-sync set",
+                        placementCounts.inSyncLosses())
                 .counter(
                         "leveret_messages_merged_total",
                         "Messages that came back from abandoned replicas",
@@ -87,7 +98,10 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
         out.labelled(
                         EnumSet.complementOf(EnumSet.of(Promotion.Kind.NONE)),
                         kind -> Labels.of("kind", kind.name().toLowerCase(Locale.ROOT)))
-                .counter("leveret_promotions_total", "Times that this node took over a queue", changes::promotions);
+                .counter(
+                        "leveret_promotions_total",
+                        "Times that this node took over a queue",
+                        placementCounts::promotions);
         // A series starts at 0, or increase() would miss the first eviction.
         out.labelled(store.cluster().nodes().keySet(), node -> Labels.of("mirror", node.value()))
                 .counter(
@@ -96,9 +110,9 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                         replicas.totals()::evictions);
     }
 
-    private static void queues(Scrape scrape, MetricsWriter.Section out) {
+    private static void writeQueues(Scrape scrape, MetricsWriter.Section out) {
         SafetyAnalysis safety = new SafetyAnalysis(scrape.image());
-        out.objects(scrape.queues(), QueueMetricsSnapshot::labels)
+        out.perObject(scrape.queues(), QueueMetricsSnapshot::labels)
                 .gauge("leveret_queue_mirrors", "Mirrors, also on nodes that are down", QueueMetricsSnapshot::mirrors)
                 .gauge(
                         "leveret_queue_mirrors_in_sync",
@@ -107,35 +121,35 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                 .gauge(
                         "leveret_queue_unprotected",
                         "Mirrored queues with no mirror in sync",
-                        queue -> safety.of(queue.placement()).isUnprotected() ? 1 : 0)
+                        queue -> safety.conditionOf(queue.placement()).isUnprotected() ? 1 : 0)
                 .gauge(
                         "leveret_queue_last_commit_age_seconds",
                         "Time since the last commit",
-                        queue -> seconds(queue.replication().sinceCommit()),
+                        queue -> toSeconds(queue.replication().timeSinceCommit()),
                         Math::min)
                 .gauge(
                         "leveret_queue_commit_stall_seconds",
                         "Time for which events have waited without any commit",
-                        queue -> seconds(queue.replication().stall()),
+                        queue -> toSeconds(queue.replication().stallTime()),
                         Math::max);
-        out.objects(
+        out.perObject(
                         scrape.abandoned().entrySet(),
-                        each -> Labels.of(
+                        entry -> Labels.of(
                                 "vhost",
-                                each.getKey().vhost().value(),
+                                entry.getKey().vhost().value(),
                                 "queue",
-                                each.getKey().value()))
+                                entry.getKey().value()))
                 .gauge(
                         "leveret_queue_messages_abandoned",
                         "Messages on abandoned replicas of this node",
                         Map.Entry::getValue);
     }
 
-    private static void mirrors(List<QueueMetricsSnapshot> queues, MetricsWriter.Section out) {
+    private static void writeMirrors(List<QueueMetricsSnapshot> queues, MetricsWriter.Section out) {
         List<Lag> lags = queues.stream()
                 .flatMap(queue -> queue.placement().mirrors().stream().map(node -> Lag.of(queue, node)))
                 .toList();
-        out.objects(lags, lag -> lag.queue.labels().add("mirror", lag.node.value()))
+        out.perObject(lags, lag -> lag.queue.labels().add("mirror", lag.node.value()))
                 .gauge("leveret_mirror_lag_messages", "Messages and events that a mirror lacks", Lag::messages)
                 .gauge("leveret_mirror_lag_bytes", "Estimated size of what a mirror lacks", Lag::bytes)
                 .gauge(
@@ -144,7 +158,7 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                         lag -> lag.isSynchronising ? 1 : 0);
     }
 
-    private static double seconds(Duration time) {
-        return time.toMillis() / 1000.0;
+    private static double toSeconds(Duration duration) {
+        return duration.toMillis() / 1000.0;
     }
 }

@@ -22,21 +22,22 @@ import java.util.List;
 import java.util.Map;
 
 /** The metrics of the node itself: who it is, its resources, its disk, and what comes and goes. Any thread. */
-record NodeMetrics(LocalStatistics figures, ConnectionRegistry clients, Journal journal, Authenticator logins) {
+record NodeMetrics(
+        LocalStatistics localStatistics, ConnectionRegistry clients, Journal journal, Authenticator authenticator) {
     private static final double NANOS_PER_SECOND = 1e9;
 
     void write(Scrape scrape, MetricsWriter out) {
-        Map<String, Long> process = ProcessStatistics.counts();
-        identity(scrape.image().definitions().globalParameters(), out);
+        Map<String, Long> systemCounters = ProcessStatistics.systemCounters();
+        writeIdentity(scrape.image().definitions().globalParameters(), out);
         UnixOperatingSystemMXBean system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-        alarms(system, out);
-        resources(system, process, out);
-        disk(process, out);
-        churn(out);
+        writeAlarms(system, out);
+        writeResources(system, systemCounters, out);
+        writeDisk(systemCounters, out);
+        writeChurn(out);
     }
 
-    private void identity(Map<String, Object> parameters, MetricsWriter out) {
-        NodeInfo facts = figures.facts();
+    private void writeIdentity(Map<String, Object> parameters, MetricsWriter out) {
+        NodeInfo nodeInfo = localStatistics.nodeInfo();
         Labels versions = Labels.of(
                 "rabbitmq_version",
                 RabbitMq.VERSION,
@@ -47,10 +48,10 @@ record NodeMetrics(LocalStatistics figures, ConnectionRegistry clients, Journal 
                 "product_name",
                 "Leveret",
                 "product_version",
-                facts.version());
+                nodeInfo.version());
         Labels names = Labels.of(
                 "rabbitmq_node",
-                facts.node(),
+                nodeInfo.node(),
                 "rabbitmq_cluster",
                 parameters.getOrDefault(DefinitionsImage.CLUSTER_NAME, "").toString(),
                 "rabbitmq_cluster_permanent_id",
@@ -60,98 +61,104 @@ record NodeMetrics(LocalStatistics figures, ConnectionRegistry clients, Journal 
                 .untyped("rabbitmq_identity_info", "The names of this node and its cluster", names, true);
     }
 
-    private void alarms(UnixOperatingSystemMXBean system, MetricsWriter out) {
-        NodeInfo facts = figures.facts();
-        long socketsMax = AcceptLimit.socketsMax(system.getMaxFileDescriptorCount());
+    private void writeAlarms(UnixOperatingSystemMXBean system, MetricsWriter out) {
+        NodeInfo nodeInfo = localStatistics.nodeInfo();
+        long maxSockets = AcceptLimit.maxSockets(system.getMaxFileDescriptorCount());
         out.general()
                 .untyped(
                         "rabbitmq_alarms_file_descriptor_limit",
                         "1 while connections have all descriptors that clients may use",
                         Labels.EMPTY,
-                        clients.size() >= socketsMax)
+                        clients.size() >= maxSockets)
                 .untyped(
                         "rabbitmq_alarms_free_disk_space_watermark",
                         "1 during a disk alarm of this node",
                         Labels.EMPTY,
-                        facts.isDiskLow().getAsBoolean())
+                        nodeInfo.isDiskLow().getAsBoolean())
                 .untyped(
                         "rabbitmq_alarms_memory_used_watermark",
                         "1 during a memory alarm of this node",
                         Labels.EMPTY,
-                        facts.isMemoryLow().getAsBoolean())
+                        nodeInfo.isMemoryLow().getAsBoolean())
                 .flag(
                         "leveret_disk_hanging",
                         "1 while the disk does not answer",
-                        facts.isDiskHanging().getAsBoolean());
+                        nodeInfo.isDiskStalled().getAsBoolean());
     }
 
-    private void resources(UnixOperatingSystemMXBean system, Map<String, Long> process, MetricsWriter out) {
-        NodeInfo facts = figures.facts();
-        long socketsMax = AcceptLimit.socketsMax(system.getMaxFileDescriptorCount());
+    private void writeResources(UnixOperatingSystemMXBean system, Map<String, Long> systemCounters, MetricsWriter out) {
+        NodeInfo nodeInfo = localStatistics.nodeInfo();
+        long maxSockets = AcceptLimit.maxSockets(system.getMaxFileDescriptorCount());
         out.family(MetricFamily.NODE_COARSE_METRICS)
                 .gauge("rabbitmq_process_open_fds", "File descriptors in use", system.getOpenFileDescriptorCount())
                 .gauge("rabbitmq_process_open_tcp_sockets", "Sockets of clients that have logged in", clients.size())
                 .gauge(
                         "rabbitmq_process_resident_memory_bytes",
                         "Memory that counts for the alarm",
-                        facts.memoryUsedBytes().getAsLong())
+                        nodeInfo.memoryUsedBytes().getAsLong())
                 .gauge(
                         "rabbitmq_disk_space_available_bytes",
                         "Free space for the data directory",
-                        facts.diskFreeBytes().getAsLong())
+                        nodeInfo.diskFreeBytes().getAsLong())
                 .counter(
                         "rabbitmq_erlang_gc_runs_total",
                         "Garbage collections of Java",
-                        process.getOrDefault("gc_num", 0L));
+                        systemCounters.getOrDefault("gc_num", 0L));
         out.family(MetricFamily.NODE_METRICS)
                 .gauge(
                         "rabbitmq_process_max_fds",
                         "File descriptors that the process may use",
                         system.getMaxFileDescriptorCount())
-                .gauge("rabbitmq_process_max_tcp_sockets", "Sockets that clients may use", socketsMax)
+                .gauge("rabbitmq_process_max_tcp_sockets", "Sockets that clients may use", maxSockets)
                 .gauge(
                         "rabbitmq_resident_memory_limit_bytes",
                         "Memory above which the alarm is on",
-                        facts.memoryLimitBytes().getAsLong())
+                        nodeInfo.memoryLimitBytes().getAsLong())
                 .gauge(
                         "rabbitmq_disk_space_available_limit_bytes",
                         "Free space below which the alarm is on",
-                        facts.diskLowBytes().getAsLong())
+                        nodeInfo.diskLowBytes().getAsLong())
                 .gauge(
                         "rabbitmq_erlang_net_ticktime_seconds",
                         "Silence after which a node counts as down",
-                        facts.netTickSeconds())
+                        nodeInfo.netTickSeconds())
                 .gauge(
                         "rabbitmq_erlang_uptime_seconds",
                         "Time since the broker started",
-                        figures.uptime().toNanos() / NANOS_PER_SECOND);
+                        localStatistics.uptime().toNanos() / NANOS_PER_SECOND);
     }
 
-    private void disk(Map<String, Long> process, MetricsWriter out) {
-        JournalStatistics log = journal.statistics();
+    private void writeDisk(Map<String, Long> systemCounters, MetricsWriter out) {
+        JournalStatistics journalStats = journal.statistics();
         out.family(MetricFamily.NODE_PERSISTER_METRICS)
-                .counter("rabbitmq_io_read_ops_total", "Records read from the journal", log.readRecords())
+                .counter("rabbitmq_io_read_ops_total", "Records read from the journal", journalStats.readRecords())
                 .counter(
                         "rabbitmq_io_read_bytes_total",
                         "Bytes that the process read from disks",
-                        process.getOrDefault("io_read_bytes", 0L))
-                .counter("rabbitmq_io_write_ops_total", "Groups of records written to the journal", log.groups())
+                        systemCounters.getOrDefault("io_read_bytes", 0L))
+                .counter(
+                        "rabbitmq_io_write_ops_total",
+                        "Groups of records written to the journal",
+                        journalStats.groups())
                 .counter(
                         "rabbitmq_io_write_bytes_total",
                         "Bytes written to the journal",
-                        log.writtenBytes() + log.copiedBytes())
-                .counter("rabbitmq_io_sync_ops_total", "Fsyncs of the write-ahead log", log.fsyncs())
+                        journalStats.writtenBytes() + journalStats.copiedBytes())
+                .counter("rabbitmq_io_sync_ops_total", "Fsyncs of the write-ahead log", journalStats.fsyncs())
                 .counter(
                         "rabbitmq_io_sync_time_seconds_total",
                         "Time that these fsyncs took",
-                        log.fsyncNanos() / NANOS_PER_SECOND)
-                .counter("rabbitmq_msg_store_read_total", "Records read from the journal", log.readRecords())
-                .counter("rabbitmq_msg_store_write_total", "Records written to the journal", log.appendedRecords());
+                        journalStats.fsyncNanos() / NANOS_PER_SECOND)
+                .counter("rabbitmq_msg_store_read_total", "Records read from the journal", journalStats.readRecords())
+                .counter(
+                        "rabbitmq_msg_store_write_total",
+                        "Records written to the journal",
+                        journalStats.appendedRecords());
     }
 
-    private void churn(MetricsWriter out) {
+    private void writeChurn(MetricsWriter out) {
         ConnectionRegistry.Churn churn = clients.churn();
-        QueueChurn queues = figures.queueChurn();
+        QueueChurn queues = localStatistics.queueChurn();
         out.family(MetricFamily.CONNECTION_CHURN_METRICS)
                 .counter("rabbitmq_connections_opened_total", "Connections that were opened", churn.connectionsOpened())
                 .counter("rabbitmq_connections_closed_total", "Connections that have ended", churn.connectionsClosed())
@@ -161,7 +168,8 @@ record NodeMetrics(LocalStatistics figures, ConnectionRegistry clients, Journal 
                 .counter("rabbitmq_queues_created_total", "Queues created with their leader here", queues.created())
                 .counter("rabbitmq_queues_deleted_total", "Queues deleted with their leader here", queues.deleted());
         // A series must exist before its first increase, or Prometheus misses that.
-        List<LoginAttempts.Row> attempts = new ArrayList<>(logins.attempts().protocols());
+        List<LoginAttempts.Row> attempts =
+                new ArrayList<>(authenticator.attempts().protocols());
         attempts.add(new LoginAttempts.Row(null, null, LoginAttempts.AMQP, 0, 0));
         attempts.add(new LoginAttempts.Row(null, null, LoginAttempts.HTTP, 0, 0));
         out.family(MetricFamily.AUTH_ATTEMPT_METRICS)
@@ -170,18 +178,18 @@ record NodeMetrics(LocalStatistics figures, ConnectionRegistry clients, Journal 
                 .counter("rabbitmq_auth_attempts_succeeded_total", "Accepted logins", LoginAttempts.Row::succeeded)
                 .counter("rabbitmq_auth_attempts_failed_total", "Refused logins", LoginAttempts.Row::failed);
         out.general()
-                .labelled(logins.externalBackends(), each -> Labels.of("backend", each.name()))
+                .labelled(authenticator.externalBackends(), backend -> Labels.of("backend", backend.name()))
                 .gauge(
                         "leveret_auth_backend_up",
                         "1 unless the last probe of or request to an authentication backend failed",
-                        each -> each.fault() == null ? 1 : 0)
+                        backend -> backend.failureReason() == null ? 1 : 0)
                 .counter(
                         "leveret_auth_backend_requests_total",
                         "Logins and permission checks that were neither cached nor shared",
-                        ResilientAuthBackend::requests)
+                        ResilientAuthBackend::requestCount)
                 .counter(
                         "leveret_auth_backend_failures_total",
                         "Those that the backend did not answer",
-                        ResilientAuthBackend::failures);
+                        ResilientAuthBackend::failureCount);
     }
 }

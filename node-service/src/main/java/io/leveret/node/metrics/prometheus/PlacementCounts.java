@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.LongAdder;
 /** Counts changes of leaders and mirrors. Each counts on the node that leads the queue after it. Any thread. */
 final class PlacementCounts implements MetadataListener {
     private final NodeName self;
-    private final LongAdder joined = new LongAdder();
-    private final LongAdder left = new LongAdder();
+    private final LongAdder inSyncJoins = new LongAdder();
+    private final LongAdder inSyncLosses = new LongAdder();
     private final AtomicLongArray promotions = new AtomicLongArray(Promotion.Kind.values().length);
 
     PlacementCounts(NodeName self) {
@@ -21,31 +21,31 @@ final class PlacementCounts implements MetadataListener {
     }
 
     @Override
-    public void changed(ClusterDelta delta, ClusterImage image) {
+    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         for (ClusterDelta.PlacementChange change : delta.placements()) {
             QueuePlacement before = change.before();
             QueuePlacement after = change.after();
             if (before != null && after != null && after.isLedBy(self)) {
                 for (NodeName mirror : after.mirrors()) {
                     if (before.isInSync(mirror) != after.isInSync(mirror)) {
-                        (after.isInSync(mirror) ? joined : left).increment();
+                        (after.isInSync(mirror) ? inSyncJoins : inSyncLosses).increment();
                     }
                 }
             }
         }
-        for (Promotion each : delta.promotions()) {
-            if (self.equals(each.to())) {
-                promotions.incrementAndGet(each.kind().ordinal());
+        for (Promotion promotion : delta.promotions()) {
+            if (self.equals(promotion.to())) {
+                promotions.incrementAndGet(promotion.kind().ordinal());
             }
         }
     }
 
-    long joined() {
-        return joined.sum();
+    long inSyncJoins() {
+        return inSyncJoins.sum();
     }
 
-    long left() {
-        return left.sum();
+    long inSyncLosses() {
+        return inSyncLosses.sum();
     }
 
     long promotions(Promotion.Kind kind) {

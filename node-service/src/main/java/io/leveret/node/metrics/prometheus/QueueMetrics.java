@@ -11,40 +11,40 @@ import java.util.function.ToDoubleFunction;
 /** The metrics of the queues that this node leads. So a sum over all nodes counts each queue once. Any thread. */
 record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
     /** There is one kind of queue: a quorum queue is a mirrored one. */
-    static final Labels TYPE = Labels.of("queue_type", "rabbit_classic_queue");
+    static final Labels QUEUE_TYPE_LABELS = Labels.of("queue_type", "rabbit_classic_queue");
 
     void write(Scrape scrape, MetricsWriter out) {
         List<QueueMetricsSnapshot> queues = scrape.queues();
         out.general().gauge("rabbitmq_queues", "Queues that this node leads", queues.size());
         out.family(MetricFamily.QUEUE_COARSE_METRICS)
-                .objects(queues, QueueMetricsSnapshot::labels)
+                .perObject(queues, QueueMetricsSnapshot::labels)
                 .gauge(
                         "rabbitmq_queue_messages_ready",
                         "Ready messages",
-                        queue -> queue.figures().ready())
+                        queue -> queue.stats().ready())
                 .gauge(
                         "rabbitmq_queue_messages_unacked",
                         "Unacked messages",
-                        queue -> queue.figures().unacked())
+                        queue -> queue.stats().unacked())
                 .gauge("rabbitmq_queue_messages", "Ready and unacked messages", QueueMetricsSnapshot::messages);
         out.family(MetricFamily.QUEUE_CONSUMER_COUNT, MetricFamily.QUEUE_METRICS)
-                .objects(queues, QueueMetricsSnapshot::labels)
+                .perObject(queues, QueueMetricsSnapshot::labels)
                 .gauge(
                         "rabbitmq_queue_consumers",
                         "Consumers of the queue",
-                        queue -> queue.figures().consumers().size());
+                        queue -> queue.stats().consumers().size());
         out.family(MetricFamily.CHANNEL_QUEUE_EXCHANGE_METRICS)
-                .objects(queues, queue -> Labels.of("queue_vhost", queue.vhost(), "queue", queue.name()))
+                .perObject(queues, queue -> Labels.of("queue_vhost", queue.vhost(), "queue", queue.name()))
                 .counter(
                         "rabbitmq_queue_messages_published_total",
                         "Messages published to queues",
-                        queue -> queue.figures().published(),
+                        queue -> queue.stats().published(),
                         totals.get(Total.ROUTED));
-        details(out.family(MetricFamily.QUEUE_METRICS).objects(queues, QueueMetricsSnapshot::labels));
-        deadLetters(out.general());
+        writeDetails(out.family(MetricFamily.QUEUE_METRICS).perObject(queues, QueueMetricsSnapshot::labels));
+        writeDeadLetters(out.general());
     }
 
-    private static void details(MetricsWriter.Rows<QueueMetricsSnapshot> queues) {
+    private static void writeDetails(MetricsWriter.Rows<QueueMetricsSnapshot> queues) {
         queues.gauge(
                         "rabbitmq_queue_consumer_capacity",
                         "Part of the time in which no message waited",
@@ -56,15 +56,15 @@ record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
                 .gauge(
                         "rabbitmq_queue_process_memory_bytes",
                         "Size of the bodies in memory",
-                        queue -> queue.figures().bytesInMemory())
+                        queue -> queue.stats().bytesInMemory())
                 .gauge(
                         "rabbitmq_queue_messages_ram",
                         "Messages with their body in memory",
-                        queue -> queue.figures().messagesInMemory())
+                        queue -> queue.stats().messagesInMemory())
                 .gauge(
                         "rabbitmq_queue_messages_ram_bytes",
                         "Size of the bodies in memory",
-                        queue -> queue.figures().bytesInMemory())
+                        queue -> queue.stats().bytesInMemory())
                 .gauge(
                         "rabbitmq_queue_messages_ready_ram",
                         "Ready messages in memory",
@@ -72,32 +72,32 @@ record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
                 .gauge(
                         "rabbitmq_queue_messages_unacked_ram",
                         "Unacked messages in memory",
-                        queue -> queue.figures().messagesInMemory() - queue.readyInMemory())
+                        queue -> queue.stats().messagesInMemory() - queue.readyInMemory())
                 .gauge(
                         "rabbitmq_queue_messages_persistent",
                         "Persistent messages",
-                        queue -> queue.figures().persistentMessages())
+                        queue -> queue.stats().persistentMessages())
                 .gauge(
                         "rabbitmq_queue_messages_persistent_bytes",
                         "Size of the persistent messages",
-                        queue -> queue.figures().persistentBytes())
+                        queue -> queue.stats().persistentBytes())
                 .gauge("rabbitmq_queue_messages_bytes", "Size of all messages", QueueMetricsSnapshot::bytes)
                 .gauge(
                         "rabbitmq_queue_messages_ready_bytes",
                         "Size of the ready messages",
-                        queue -> queue.figures().readyBytes())
+                        queue -> queue.stats().readyBytes())
                 .gauge(
                         "rabbitmq_queue_messages_unacked_bytes",
                         "Size of the unacked messages",
-                        queue -> queue.figures().unackedBytes())
+                        queue -> queue.stats().unackedBytes())
                 .gauge(
                         "rabbitmq_queue_messages_paged_out",
                         "Messages that are only on disk",
-                        queue -> queue.messages() - queue.figures().messagesInMemory())
+                        queue -> queue.messages() - queue.stats().messagesInMemory())
                 .gauge(
                         "rabbitmq_queue_messages_paged_out_bytes",
                         "Size of the messages that are only on disk",
-                        queue -> Math.max(0, queue.bytes() - queue.figures().bytesInMemory()))
+                        queue -> Math.max(0, queue.bytes() - queue.stats().bytesInMemory()))
                 .gauge(
                         "rabbitmq_queue_head_message_timestamp",
                         "The timestamp property of the oldest message",
@@ -105,36 +105,36 @@ record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
                         Math::min);
     }
 
-    private void deadLetters(MetricsWriter.Section out) {
-        out.labelled(List.of(true, false), QueueMetrics::strategy)
+    private void writeDeadLetters(MetricsWriter.Section out) {
+        out.labelled(List.of(true, false), QueueMetrics::strategyLabels)
                 .counter(
                         "rabbitmq_global_messages_dead_lettered_expired_total",
                         "Messages whose TTL ended",
-                        left(Reason.EXPIRED))
+                        removedCount(Reason.EXPIRED))
                 .counter(
                         "rabbitmq_global_messages_dead_lettered_maxlen_total",
                         "Messages over a length limit",
-                        left(Reason.OVERFLOW))
+                        removedCount(Reason.OVERFLOW))
                 .counter(
                         "rabbitmq_global_messages_dead_lettered_rejected_total",
                         "Messages that consumers rejected",
-                        left(Reason.REJECTED))
+                        removedCount(Reason.REJECTED))
                 .counter(
                         "rabbitmq_global_messages_dead_lettered_delivery_limit_total",
                         "Messages that were delivered too often",
-                        left(Reason.DELIVERY_LIMIT));
-        out.labelled(List.of(leaders), all -> strategy(true))
+                        removedCount(Reason.DELIVERY_LIMIT));
+        out.labelled(List.of(leaders), leaderTotals -> strategyLabels(true))
                 .counter(
                         "rabbitmq_global_messages_dead_lettered_confirmed_total",
                         "Dead letters that their targets committed",
                         LeaderTotals::deadLettersConfirmed);
     }
 
-    private static Labels strategy(boolean hasExchange) {
-        return TYPE.add("dead_letter_strategy", hasExchange ? "at_least_once" : "disabled");
+    private static Labels strategyLabels(boolean hasExchange) {
+        return QUEUE_TYPE_LABELS.add("dead_letter_strategy", hasExchange ? "at_least_once" : "disabled");
     }
 
-    private ToDoubleFunction<Boolean> left(Reason why) {
-        return hasExchange -> hasExchange ? leaders.deadLettered(why) : leaders.dropped(why);
+    private ToDoubleFunction<Boolean> removedCount(Reason reason) {
+        return hasExchange -> hasExchange ? leaders.deadLettered(reason) : leaders.dropped(reason);
     }
 }

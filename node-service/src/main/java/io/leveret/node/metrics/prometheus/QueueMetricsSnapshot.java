@@ -11,7 +11,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
  * @param consumerCapacity the part of the time in which no message waited for a consumer
  */
 record QueueMetricsSnapshot(
-        QueuePlacement placement, QueueStatistics figures, ReplicationStatus replication, double consumerCapacity) {
+        QueuePlacement placement, QueueStatistics stats, ReplicationStatus replication, double consumerCapacity) {
     String vhost() {
         return placement.queue().vhost().value();
     }
@@ -25,20 +25,20 @@ record QueueMetricsSnapshot(
     }
 
     long messages() {
-        return figures.ready() + figures.unacked();
+        return stats.ready() + stats.unacked();
     }
 
     long bytes() {
-        return figures.readyBytes() + figures.unackedBytes();
+        return stats.readyBytes() + stats.unackedBytes();
     }
 
     /** As in the HTTP API, bodies in memory count for ready messages first. */
     long readyInMemory() {
-        return Math.min(figures.ready(), figures.messagesInMemory());
+        return Math.min(stats.ready(), stats.messagesInMemory());
     }
 
     double headTimestamp() {
-        Long timestamp = figures.headTimestamp();
+        Long timestamp = stats.headTimestamp();
         return timestamp == null ? Double.NaN : timestamp;
     }
 

@@ -13,51 +13,51 @@ record StandbyMetrics(ReplicationLinks links) {
     private record QueueRow(String vhost, StandbyView.Copy copy) {}
 
     void write(MetricSelection selection, MetricsWriter out) {
-        List<StandbyView> vhosts = links.here().stream()
-                .filter(each -> selection.hasVhost(each.vhost()))
+        List<StandbyView> vhosts = links.localStatus().stream()
+                .filter(standby -> selection.hasVhost(standby.vhost()))
                 .toList();
         out.general()
-                .labelled(vhosts, each -> Labels.of("vhost", each.vhost()))
+                .labelled(vhosts, standby -> Labels.of("vhost", standby.vhost()))
                 .gauge(
                         "leveret_standby_link_down",
                         "1 if the replication link fails, for all queues or some",
-                        each -> link(each).state().equals(StandbyView.Link.TERMINATED) ? 1 : 0)
+                        standby -> link(standby).state().equals(StandbyView.Link.TERMINATED) ? 1 : 0)
                 .gauge(
                         "leveret_standby_complete",
                         "1 once the backlog has been copied",
-                        each -> link(each).lagMillis() == null ? 0 : 1)
+                        standby -> link(standby).lagMillis() == null ? 0 : 1)
                 .gauge(
                         "leveret_standby_lag_seconds",
                         "Replication lag of a passive vhost",
-                        each -> known(link(each).lagMillis()) / 1000)
+                        standby -> orNaN(link(standby).lagMillis()) / 1000)
                 .gauge(
                         "leveret_standby_messages_waiting",
                         "Messages that are not copied yet",
-                        each -> known(link(each).waiting()));
-        List<Map.Entry<String, Long>> setAside = links.setAsideHere().entrySet().stream()
-                .filter(each -> selection.hasVhost(each.getKey()))
+                        standby -> orNaN(link(standby).waiting()));
+        List<Map.Entry<String, Long>> setAside = links.localSetAsideCounts().entrySet().stream()
+                .filter(entry -> selection.hasVhost(entry.getKey()))
                 .toList();
         out.general()
-                .labelled(setAside, each -> Labels.of("vhost", each.getKey()))
+                .labelled(setAside, entry -> Labels.of("vhost", entry.getKey()))
                 .gauge(
                         "leveret_standby_messages_set_aside",
                         "Messages that the replication link has set aside on this node",
-                        each -> each.getValue());
+                        entry -> entry.getValue());
         if (selection.form() != MetricSelection.Form.SUMS) {
             List<QueueRow> queues = vhosts.stream()
                     .flatMap(vhost -> Objects.requireNonNull(vhost.queues()).stream()
-                            .map(each -> new QueueRow(vhost.vhost(), each)))
+                            .map(copy -> new QueueRow(vhost.vhost(), copy)))
                     .toList();
             out.family(MetricFamily.STANDBY_METRICS)
-                    .objects(queues, each -> Labels.of("vhost", each.vhost, "queue", each.copy.name()))
+                    .perObject(queues, queue -> Labels.of("vhost", queue.vhost, "queue", queue.copy.name()))
                     .gauge(
                             "leveret_standby_queue_lag_seconds",
                             "Replication lag of a queue",
-                            each -> known(each.copy.lagMillis()) / 1000)
+                            queue -> orNaN(queue.copy.lagMillis()) / 1000)
                     .gauge(
                             "leveret_standby_queue_messages_waiting",
                             "Messages of a queue that are not copied yet",
-                            each -> known(each.copy.waiting()));
+                            queue -> orNaN(queue.copy.waiting()));
         }
     }
 
@@ -65,7 +65,7 @@ record StandbyMetrics(ReplicationLinks links) {
         return Objects.requireNonNull(vhost.link());
     }
 
-    private static double known(@Nullable Long figure) {
-        return figure == null ? Double.NaN : figure;
+    private static double orNaN(@Nullable Long value) {
+        return value == null ? Double.NaN : value;
     }
 }

@@ -17,9 +17,9 @@ final class ActiveAlarms {
     private final Map<NodeName, Integer> byNode = new HashMap<>();
 
     /** Sets or clears one alarm of a node. */
-    void change(NodeName node, int alarm, boolean isOn) {
-        int before = of(node);
-        set(node, isOn ? before | alarm : before & ~alarm);
+    void update(NodeName node, int alarm, boolean isActive) {
+        int before = alarmsOf(node);
+        set(node, isActive ? before | alarm : before & ~alarm);
     }
 
     /** Replaces all alarms of a node. */
@@ -32,28 +32,28 @@ final class ActiveAlarms {
     }
 
     /** Removes a node and its alarms. */
-    void forget(NodeName node) {
+    void remove(NodeName node) {
         byNode.remove(node);
     }
 
     /** The alarms of a node as bits. */
-    int of(NodeName node) {
+    int alarmsOf(NodeName node) {
         return byNode.getOrDefault(node, 0);
     }
 
     /** The nodes with this alarm. */
-    Set<NodeName> with(int alarm) {
+    Set<NodeName> nodesWith(int alarm) {
         return byNode.entrySet().stream()
-                .filter(each -> (each.getValue() & alarm) != 0)
+                .filter(entry -> (entry.getValue() & alarm) != 0)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
     /** The reason why publishers are blocked, in the words of RabbitMQ; null when they are not. */
     @Nullable
-    String reason() {
-        int all = byNode.values().stream().reduce(0, (a, b) -> a | b);
-        return switch (all & (MEMORY | DISK)) {
+    String blockReason() {
+        int combined = byNode.values().stream().reduce(0, (a, b) -> a | b);
+        return switch (combined & (MEMORY | DISK)) {
             case 0 -> null;
             case MEMORY -> "low on memory";
             case DISK -> "low on disk";

@@ -37,7 +37,7 @@ public final class ClusterAlarms implements PeerService, PeerListener {
     private final SerialExecutor executor;
     private final ConnectionRegistry connections;
     private final LocalReplicas replicas;
-    private final ActiveAlarms board = new ActiveAlarms();
+    private final ActiveAlarms activeAlarms = new ActiveAlarms();
     private final Set<PeerLink> links = new HashSet<>();
     private final List<Runnable> suspensionListeners = new CopyOnWriteArrayList<>();
     private volatile Set<NodeName> suspended = Set.of();
@@ -55,26 +55,26 @@ public final class ClusterAlarms implements PeerService, PeerListener {
     /** Starts to exchange alarms with the other nodes. Called once. */
     public void listenTo(PeerTransport transport) {
         transport.register(PeerServiceId.ALARMS, this);
-        transport.listen(this);
+        transport.addListener(this);
     }
 
-    public void memoryIsHigh(boolean isHigh) {
-        executor.execute(() -> changed(ActiveAlarms.MEMORY, isHigh));
+    public void setMemoryAlarm(boolean isHigh) {
+        executor.execute(() -> onLocalAlarmChanged(ActiveAlarms.MEMORY, isHigh));
     }
 
-    public void diskIsLow(boolean isLow, long freeBytes) {
-        executor.execute(() -> changed(ActiveAlarms.DISK, isLow));
+    public void setDiskAlarm(boolean isLow, long freeBytes) {
+        executor.execute(() -> onLocalAlarmChanged(ActiveAlarms.DISK, isLow));
     }
 
-    public void nodeIsSuspended(boolean isSuspended) {
-        executor.execute(() -> changed(ActiveAlarms.SUSPENDED, isSuspended));
+    public void setSuspended(boolean isSuspended) {
+        executor.execute(() -> onLocalAlarmChanged(ActiveAlarms.SUSPENDED, isSuspended));
     }
 
     /**
      * Which processes are alive, where one that is suspended does not count. Then the placement controller reports it
      * as down, although it answers heartbeats. Any thread.
      */
-    public Liveness exceptSuspended(Liveness liveness) {
+    public Liveness excludingSuspended(Liveness liveness) {
         return new Liveness() {
             @Override
             public @Nullable Long seenBoot(NodeName node) {
@@ -87,63 +87,65 @@ public final class ClusterAlarms implements PeerService, PeerListener {
             }
 
             @Override
-            public boolean hasEnded(NodeName node, long boot) {
-                return liveness.hasEnded(node, boot);
+            public boolean hasExited(NodeName node, long boot) {
+                return liveness.hasExited(node, boot);
             }
 
             @Override
-            public void onChange(Runnable task) {
-                liveness.onChange(task);
+            public void addChangeListener(Runnable task) {
+                liveness.addChangeListener(task);
                 suspensionListeners.add(task);
             }
         };
     }
 
     /** From now on the alarms of this node cause events. Called before there are any. */
-    public void publishEvents(BrokerEvents to) {
-        events = to;
+    public void publishEvents(BrokerEvents brokerEvents) {
+        events = brokerEvents;
     }
 
     /** From now on the timeline has the alarms of this node. Called before there are any. */
-    public void recordIn(Timeline to) {
-        timeline = to;
+    public void recordTo(Timeline target) {
+        timeline = target;
     }
 
-    private void changed(int alarm, boolean isOn) {
-        boolean isChange = (board.of(self) & alarm) != 0 != isOn;
-        board.change(self, alarm, isOn);
+    private void onLocalAlarmChanged(int alarm, boolean isActive) {
+        boolean hasChanged = (activeAlarms.alarmsOf(self) & alarm) != 0 != isActive;
+        activeAlarms.update(self, alarm, isActive);
         Timeline recorder = timeline;
-        if (isChange && recorder != null) {
-            recorder.alarm(
+        if (hasChanged && recorder != null) {
+            recorder.recordAlarm(
                     switch (alarm) {
-                        case ActiveAlarms.MEMORY -> isOn ? ClusterEvent.MEMORY_ALARM : ClusterEvent.MEMORY_CLEARED;
-                        case ActiveAlarms.DISK -> isOn ? ClusterEvent.DISK_ALARM : ClusterEvent.DISK_CLEARED;
-                        default -> isOn ? ClusterEvent.SUSPENDED : ClusterEvent.RESUMED;
+                        case ActiveAlarms.MEMORY -> isActive ? ClusterEvent.MEMORY_ALARM : ClusterEvent.MEMORY_CLEARED;
+                        case ActiveAlarms.DISK -> isActive ? ClusterEvent.DISK_ALARM : ClusterEvent.DISK_CLEARED;
+                        default -> isActive ? ClusterEvent.SUSPENDED : ClusterEvent.RESUMED;
                     });
         }
-        BrokerEvents to = events;
-        if (isChange && to != null && alarm != ActiveAlarms.SUSPENDED && to.areWanted()) {
+        BrokerEvents brokerEvents = events;
+        if (hasChanged && brokerEvents != null && alarm != ActiveAlarms.SUSPENDED && brokerEvents.hasSubscribers()) {
             String source = alarm == ActiveAlarms.MEMORY ? "memory" : "disk";
-            to.publish(isOn ? "alarm.set" : "alarm.cleared", Map.of("source", source, "node", self.value()));
+            brokerEvents.publish(
+                    isActive ? "alarm.set" : "alarm.cleared", Map.of("source", source, "node", self.value()));
         }
-        replicas.pauseBackfill(board.of(self) != 0);
-        links.forEach(this::tell);
-        apply();
+        replicas.setBackfillPaused(activeAlarms.alarmsOf(self) != 0);
+        links.forEach(this::sendAlarms);
+        applyAlarms();
     }
 
-    private void tell(PeerLink link) {
-        link.outbox(executor)
-                .send(TrafficClass.CLIENT, PeerServiceId.ALARMS, ByteBuffer.wrap(new byte[] {(byte) board.of(self)}));
+    private void sendAlarms(PeerLink link) {
+        link.outbox(executor).send(TrafficClass.CLIENT, PeerServiceId.ALARMS, ByteBuffer.wrap(new byte[] {
+            (byte) activeAlarms.alarmsOf(self)
+        }));
     }
 
-    private void apply() {
-        String reason = board.reason();
+    private void applyAlarms() {
+        String reason = activeAlarms.blockReason();
         if (reason == null) {
             connections.unblock();
         } else {
             connections.block(reason);
         }
-        Set<NodeName> suspendedNow = board.with(ActiveAlarms.SUSPENDED);
+        Set<NodeName> suspendedNow = activeAlarms.nodesWith(ActiveAlarms.SUSPENDED);
         if (!suspendedNow.equals(suspended)) {
             suspended = suspendedNow;
             LOG.warn("nodes suspended because their disk is not responding: {}", suspendedNow);
@@ -152,31 +154,31 @@ public final class ClusterAlarms implements PeerService, PeerListener {
     }
 
     @Override
-    public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {
+    public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {
         int alarms = payload.get();
         executor.run(() -> {
             if (links.contains(link)) {
-                board.set(link.peer(), alarms);
-                apply();
+                activeAlarms.set(link.peer(), alarms);
+                applyAlarms();
             }
         });
     }
 
     @Override
-    public void linkUp(PeerLink link) {
+    public void onLinkUp(PeerLink link) {
         executor.run(() -> {
             links.add(link);
-            tell(link);
+            sendAlarms(link);
         });
     }
 
     @Override
-    public void linkDown(PeerLink link) {
+    public void onLinkDown(PeerLink link) {
         executor.run(() -> {
             if (links.remove(link)
                     && links.stream().noneMatch(each -> each.peer().equals(link.peer()))) {
-                board.forget(link.peer());
-                apply();
+                activeAlarms.remove(link.peer());
+                applyAlarms();
             }
         });
     }

@@ -24,57 +24,57 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterPlanner implements ControlContext.Planner {
     private final RebalancePlanner forecast = new RebalancePlanner();
     private volatile @Nullable PlacementController controller;
-    private volatile @Nullable RebalanceTracker rebalancing;
+    private volatile @Nullable RebalanceTracker rebalanceTracker;
 
-    public void controller(PlacementController started) {
-        controller = started;
+    public void setController(PlacementController newController) {
+        controller = newController;
     }
 
     @Override
     public CompletionStage<?> rebalance(ToLongFunction<QueueName> weights, boolean movesReplicas) {
-        PlacementController running = controller;
-        return (running == null
+        PlacementController activeController = controller;
+        return (activeController == null
                         ? CompletableFuture.completedFuture(RebalanceTracker.none())
-                        : running.rebalance(weights, movesReplicas))
-                .thenAccept(begun -> rebalancing = begun);
+                        : activeController.rebalance(weights, movesReplicas))
+                .thenAccept(started -> rebalanceTracker = started);
     }
 
     @Override
-    public @Nullable RebalanceProgress rebalanceProgress(Supplier<ClusterImage> current) {
-        RebalanceTracker last = rebalancing;
-        return last == null ? null : last.progress(current);
+    public @Nullable RebalanceProgress rebalanceProgress(Supplier<ClusterImage> imageSupplier) {
+        RebalanceTracker last = rebalanceTracker;
+        return last == null ? null : last.progress(imageSupplier);
     }
 
     @Override
     public RebalancePlan rebalancePlan(ClusterImage image, ToLongFunction<QueueName> weights, boolean movesReplicas) {
-        return forecast.rebalance(image, weights, movesReplicas);
+        return forecast.preview(image, weights, movesReplicas);
     }
 
     @Override
     public CompletionStage<Integer> cancelRebalance() {
-        PlacementController running = controller;
-        return running == null ? CompletableFuture.completedFuture(0) : running.cancelRebalance();
+        PlacementController activeController = controller;
+        return activeController == null ? CompletableFuture.completedFuture(0) : activeController.cancelRebalance();
     }
 
     @Override
-    public CompletionStage<Boolean> moveLeader(QueueName queue, NodeName to) {
-        PlacementController running = controller;
-        return running == null
+    public CompletionStage<Boolean> moveLeader(QueueName queue, NodeName target) {
+        PlacementController activeController = controller;
+        return activeController == null
                 ? CompletableFuture.completedFuture(false)
-                : running.moveLeaders(List.of(queue), to).thenApply(tried -> tried > 0);
+                : activeController.moveLeaders(List.of(queue), target).thenApply(attempts -> attempts > 0);
     }
 
     @Override
     public Map<QueueName, String> failures() {
-        PlacementController running = controller;
-        return running == null ? Map.of() : running.failures();
+        PlacementController activeController = controller;
+        return activeController == null ? Map.of() : activeController.failures();
     }
 
-    /** See {@link PlacementController#bringBack}. */
-    public void bringBack(List<QueueName> queues) {
-        PlacementController running = controller;
-        if (running != null) {
-            running.bringBack(queues);
+    /** See {@link PlacementController#moveLeadersToLocalNode}. */
+    public void moveLeadersBack(List<QueueName> queues) {
+        PlacementController activeController = controller;
+        if (activeController != null) {
+            activeController.moveLeadersToLocalNode(queues);
         }
     }
 }

@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterUsage implements RemoteUsageProvider {
     /** A link that is silent for longer is closed, which ends the request. Opening a connection may take as long. */
-    private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
+    private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-    private final Supplier<List<NodeName>> others;
+    private final Supplier<List<NodeName>> otherNodes;
     private volatile @Nullable PeerRequests requests;
 
-    /** @param others the other nodes of the cluster */
-    public ClusterUsage(Supplier<List<NodeName>> others) {
-        this.others = others;
+    /** @param otherNodes the other nodes of the cluster */
+    public ClusterUsage(Supplier<List<NodeName>> otherNodes) {
+        this.otherNodes = otherNodes;
     }
 
     /**
@@ -46,62 +46,63 @@ public final class ClusterUsage implements RemoteUsageProvider {
                 transport,
                 PeerServiceId.USAGE,
                 executor,
-                (asker, question) -> CompletableFuture.completedFuture(answer(connections, question)));
+                (requester, request) -> CompletableFuture.completedFuture(handleRequest(connections, request)));
     }
 
     @Override
-    public CompletionStage<Usage> ask(UserName user, VhostName vhost) {
-        PeerRequests ready = requests;
-        if (ready == null) {
+    public CompletionStage<Usage> query(UserName user, VhostName vhost) {
+        PeerRequests peerRequests = requests;
+        if (peerRequests == null) {
             return CompletableFuture.completedFuture(Usage.NONE);
         }
-        List<CompletableFuture<Usage>> answers = others.get().stream()
-                .map(each -> ready.ask(each, question(user, vhost), ANSWER_NANOS_MAX)
-                        .thenApply(ClusterUsage::read)
+        List<CompletableFuture<Usage>> responses = otherNodes.get().stream()
+                .map(node -> peerRequests
+                        .request(node, encodeRequest(user, vhost), RESPONSE_TIMEOUT_NANOS)
+                        .thenApply(ClusterUsage::decodeResponse)
                         .toCompletableFuture())
                 .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApply(
-                        nothing -> answers.stream().map(CompletableFuture::join).reduce(Usage.NONE, Usage::plus));
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+                .thenApply(ignored ->
+                        responses.stream().map(CompletableFuture::join).reduce(Usage.NONE, Usage::plus));
     }
 
     /** Both names, each preceded by its length as u16. */
-    private static ByteBuffer question(UserName user, VhostName vhost) {
-        byte[] first = user.value().getBytes(StandardCharsets.UTF_8);
-        byte[] second = vhost.value().getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(2 * Short.BYTES + first.length + second.length)
-                .putShort((short) first.length)
-                .put(first)
-                .putShort((short) second.length)
-                .put(second)
+    private static ByteBuffer encodeRequest(UserName user, VhostName vhost) {
+        byte[] userBytes = user.value().getBytes(StandardCharsets.UTF_8);
+        byte[] vhostBytes = vhost.value().getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(2 * Short.BYTES + userBytes.length + vhostBytes.length)
+                .putShort((short) userBytes.length)
+                .put(userBytes)
+                .putShort((short) vhostBytes.length)
+                .put(vhostBytes)
                 .flip();
     }
 
-    private static String name(ByteBuffer in) {
+    private static String readName(ByteBuffer in) {
         byte[] bytes = new byte[Short.toUnsignedInt(in.getShort())];
         in.get(bytes);
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
     /** Open and pending of each kind, as i32. */
-    private static ByteBuffer answer(ConnectionRegistry connections, ByteBuffer question) {
-        Usage usage = connections.usage(new UserName(name(question)), new VhostName(name(question)));
+    private static ByteBuffer handleRequest(ConnectionRegistry connections, ByteBuffer request) {
+        Usage usage = connections.usage(new UserName(readName(request)), new VhostName(readName(request)));
         ByteBuffer out = ByteBuffer.allocate(6 * Integer.BYTES);
-        for (Count each : List.of(usage.ofVhost(), usage.ofUser(), usage.channels())) {
-            out.putInt(each.open()).putInt(each.pending());
+        for (Count count : List.of(usage.vhostConnections(), usage.userConnections(), usage.channels())) {
+            out.putInt(count.open()).putInt(count.pending());
         }
         return out.flip();
     }
 
-    private static Usage read(PeerResponse answer) {
-        if (!(answer instanceof PeerResponse.Success answered)) {
+    private static Usage decodeResponse(PeerResponse response) {
+        if (!(response instanceof PeerResponse.Success success)) {
             return Usage.NONE;
         }
-        ByteBuffer in = answered.payload();
-        return new Usage(count(in), count(in), count(in));
+        ByteBuffer in = success.payload();
+        return new Usage(readCount(in), readCount(in), readCount(in));
     }
 
-    private static Count count(ByteBuffer in) {
+    private static Count readCount(ByteBuffer in) {
         return new Count(in.getInt(), in.getInt());
     }
 }

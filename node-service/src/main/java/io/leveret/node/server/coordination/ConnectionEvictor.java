@@ -23,62 +23,62 @@ import java.util.stream.Collectors;
  * cannot be sent a basic.cancel. Called on the thread that applies metadata.
  */
 public final class ConnectionEvictor implements MetadataListener {
-    private static final String GIVEN_UP =
+    private static final String EXCLUSIVE_QUEUES_DELETED =
             "the cluster lost contact with this node, and deleted the exclusive queues of its connections";
-    private static final String QUEUES_MAY_BE_GONE =
+    private static final String QUEUES_POSSIBLY_DELETED =
             "the cluster lost contact with this node, and may have deleted queues that its clients consume from";
 
     private final ConnectionRegistry connections;
     private final MetadataStore store;
-    private ClusterImage before;
+    private ClusterImage previousImage;
 
     public ConnectionEvictor(ConnectionRegistry connections, MetadataStore store) {
         this.connections = connections;
         this.store = store;
-        this.before = store.cluster();
+        this.previousImage = store.cluster();
     }
 
     @Override
-    public void changed(ClusterDelta delta, ClusterImage image) {
+    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         for (VhostName vhost : delta.definitions().vhostsDeleted()) {
-            connections.closeVhost(vhost, "vhost '" + vhost + "' is deleted");
+            connections.closeVhostConnections(vhost, "vhost '" + vhost + "' is deleted");
         }
         for (UserName user : delta.definitions().access()) {
             if (image.definitions().user(user) == null) {
-                connections.closeUser(user, "user '" + user + "' is deleted");
+                connections.closeUserConnections(user, "user '" + user + "' is deleted");
             }
         }
-        if ((delta.isReload() || delta.nodes().contains(store.localNode())) && isGivenUp(image)) {
-            connections.closeOwners(ownersHere(before), GIVEN_UP);
-            connections.closeWithoutCancelNotify(QUEUES_MAY_BE_GONE);
+        if ((delta.isReload() || delta.nodes().contains(store.localNode())) && isRecordedAsDown(image)) {
+            connections.closeByOwnerIds(localOwners(previousImage), EXCLUSIVE_QUEUES_DELETED);
+            connections.closeWithoutCancelNotify(QUEUES_POSSIBLY_DELETED);
         }
         if (delta.isReload()
                 || delta.definitions().hasParameters()
                 || !delta.definitions().vhostsDeleted().isEmpty()) {
-            followRoles(image.definitions());
+            applyRoleChanges(image.definitions());
         }
-        before = image;
+        previousImage = image;
     }
 
-    private void followRoles(DefinitionsImage definitions) {
-        Set<VhostName> switching = new HashSet<>();
+    private void applyRoleChanges(DefinitionsImage definitions) {
+        Set<VhostName> switchingVhosts = new HashSet<>();
         definitions.internal().replications().forEach((vhost, replication) -> {
             if (replication.role() == VhostReplicationState.Role.YIELDING) {
-                switching.add(vhost);
+                switchingVhosts.add(vhost);
             } else if (replication.role() == VhostReplicationState.Role.PASSIVE
-                    && before.definitions().role(vhost) != VhostReplicationState.Role.PASSIVE) {
-                connections.closeClients(vhost, VhostReplicationState.refusal(vhost));
+                    && previousImage.definitions().role(vhost) != VhostReplicationState.Role.PASSIVE) {
+                connections.closeClients(vhost, VhostReplicationState.passiveMessage(vhost));
             }
         });
-        connections.blockForSwitchover(Set.copyOf(switching));
+        connections.blockForSwitchover(Set.copyOf(switchingVhosts));
     }
 
-    private boolean isGivenUp(ClusterImage image) {
+    private boolean isRecordedAsDown(ClusterImage image) {
         ClusterNode self = image.node(store.localNode());
         return self != null && self.boot() == store.boot() && !self.isLive();
     }
 
-    private Set<String> ownersHere(ClusterImage image) {
+    private Set<String> localOwners(ClusterImage image) {
         return image.definitions().owners().values().stream()
                 .filter(owner -> owner.node().equals(store.localNode()))
                 .map(QueueOwner::toString)

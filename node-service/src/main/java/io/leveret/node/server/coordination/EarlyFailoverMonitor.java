@@ -33,48 +33,49 @@ public final class EarlyFailoverMonitor {
     private final RatisMetadataStore store;
     private final PeerTransport transport;
     private final SerialExecutor executor;
-    private final UnresponsiveNodeDetector watch;
-    private final Set<NodeName> proposing = new HashSet<>();
+    private final UnresponsiveNodeDetector detector;
+    private final Set<NodeName> pendingProposals = new HashSet<>();
 
     private EarlyFailoverMonitor(
-            RatisMetadataStore store, PeerTransport transport, SerialExecutor executor, Duration silence) {
+            RatisMetadataStore store, PeerTransport transport, SerialExecutor executor, Duration silenceTimeout) {
         this.store = store;
         this.transport = transport;
         this.executor = executor;
-        this.watch = new UnresponsiveNodeDetector(silence);
+        this.detector = new UnresponsiveNodeDetector(silenceTimeout);
     }
 
-    /** @param silence zero: queues wait until the node is down */
-    public static void watch(
-            RatisMetadataStore store, PeerTransport transport, SerialExecutor executor, Duration silence) {
-        if (!silence.isZero()) {
-            store.replaceSilentLeaders();
-            executor.execute(new EarlyFailoverMonitor(store, transport, executor, silence)::check);
+    /** @param silenceTimeout zero: queues wait until the node is down */
+    public static void start(
+            RatisMetadataStore store, PeerTransport transport, SerialExecutor executor, Duration silenceTimeout) {
+        if (!silenceTimeout.isZero()) {
+            store.enableLeaderSilenceDetection();
+            executor.execute(new EarlyFailoverMonitor(store, transport, executor, silenceTimeout)::check);
         }
     }
 
     private void check() {
-        executor.schedule(this::check, watch.interval().toNanos());
+        executor.schedule(this::check, detector.checkInterval().toNanos());
         ClusterImage image = store.cluster();
         boolean mayAct = store.isRaftLeader() && new FeatureFlags(image).isEnabled(Feature.EARLY_FAILOVER);
         Set<NodeName> voters = mayAct ? store.voters() : Set.of();
-        List<NodeName> silent = voters.stream()
-                .filter(each -> !each.equals(store.localNode()) && store.isSilent(each, watch.suspicion()))
+        List<NodeName> unresponsiveNodes = voters.stream()
+                .filter(node ->
+                        !node.equals(store.localNode()) && store.isUnresponsive(node, detector.suspicionTimeout()))
                 .toList();
-        Map<NodeName, Long> probed = new HashMap<>();
-        for (NodeName each : silent) {
-            PeerLink link = transport.link(each);
-            if (link != null && image.isLive(each)) {
+        Map<NodeName, Long> readCountByNode = new HashMap<>();
+        for (NodeName node : unresponsiveNodes) {
+            PeerLink link = transport.link(node);
+            if (link != null && image.isLive(node)) {
                 link.probe();
-                probed.put(each, link.reads());
+                readCountByNode.put(node, link.readCount());
             }
         }
-        for (NodeName each : watch.check(probed, silent.size(), voters.size())) {
+        for (NodeName node : detector.check(readCountByNode, unresponsiveNodes.size(), voters.size())) {
             TakeOver command =
-                    new TakeOver(each, Objects.requireNonNull(image.node(each)).boot());
-            if (image.load(each).leaders() > 0
-                    && !EvictionRules.endangersZones(image, command)
-                    && proposing.add(each)) {
+                    new TakeOver(node, Objects.requireNonNull(image.node(node)).boot());
+            if (image.load(node).leaders() > 0
+                    && !EvictionRules.breaksZoneRedundancy(image, command)
+                    && pendingProposals.add(node)) {
                 propose(command);
             }
         }
@@ -83,7 +84,7 @@ public final class EarlyFailoverMonitor {
     private void propose(TakeOver command) {
         store.propose(command)
                 .whenComplete((outcome, failure) -> executor.execute(() -> {
-                    proposing.remove(command.node());
+                    pendingProposals.remove(command.node());
                     if (Outcome.UPDATED.equals(outcome)) {
                         LOG.warn(
                                 "node {} does not respond: synchronised mirrors have taken over its queues",

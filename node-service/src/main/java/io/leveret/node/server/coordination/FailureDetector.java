@@ -22,29 +22,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FailureDetector implements Liveness, PeerListener, MembershipListener {
     private final PeerTransport transport;
-    private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Predicate<NodeName> isSilent;
     /** The boot on the last link to each node, until that process has ended. */
-    private final Map<NodeName, Long> proved = new ConcurrentHashMap<>();
+    private final Map<NodeName, Long> authenticatedBoots = new ConcurrentHashMap<>();
 
-    private final Map<NodeName, Long> ended = new ConcurrentHashMap<>();
+    private final Map<NodeName, Long> exitedBoots = new ConcurrentHashMap<>();
     private volatile @Nullable Membership membership;
 
     /**
-     * Before {@link PeerTransport#members} is first called.
+     * Before {@link PeerTransport#setMembers} is first called.
      *
      * @param isSilent whether a node has not answered Raft for net_ticktime
      */
     public FailureDetector(PeerTransport transport, Predicate<NodeName> isSilent) {
         this.isSilent = isSilent;
         this.transport = transport;
-        transport.listen(this);
+        transport.addListener(this);
     }
 
     /** From now on membership counts, too. */
-    public void listenTo(Membership started) {
-        membership = started;
-        started.addListener(this);
+    public void listenTo(Membership newMembership) {
+        membership = newMembership;
+        newMembership.addListener(this);
     }
 
     @Override
@@ -53,62 +53,63 @@ public final class FailureDetector implements Liveness, PeerListener, Membership
         if (link != null && link.isConnected()) {
             return link.peerBoot();
         }
-        Membership known = membership;
-        Member member = known == null ? null : known.members().get(node);
-        Long boot = proved.get(node);
+        Membership currentMembership = membership;
+        Member member =
+                currentMembership == null ? null : currentMembership.members().get(node);
+        Long boot = authenticatedBoots.get(node);
         return boot != null && member != null && member.boot() == boot && !isSilent.test(node) ? boot : null;
     }
 
     @Override
-    public boolean hasEnded(NodeName node, long boot) {
-        return Long.valueOf(boot).equals(ended.get(node));
+    public boolean hasExited(NodeName node, long boot) {
+        return Long.valueOf(boot).equals(exitedBoots.get(node));
     }
 
     @Override
-    public void onChange(Runnable task) {
-        tasks.add(task);
+    public void addChangeListener(Runnable task) {
+        listeners.add(task);
     }
 
-    private void changed() {
-        tasks.forEach(Runnable::run);
-    }
-
-    @Override
-    public void appeared(Member member) {
-        changed();
+    private void notifyListeners() {
+        listeners.forEach(Runnable::run);
     }
 
     @Override
-    public void vanished(Member member) {
-        changed();
+    public void onMemberAdded(Member member) {
+        notifyListeners();
     }
 
     @Override
-    public void processEnded(PeerLink link) {
-        proved.remove(link.peer(), link.peerBoot());
-        ended.put(link.peer(), link.peerBoot());
-        changed();
+    public void onMemberRemoved(Member member) {
+        notifyListeners();
     }
 
     @Override
-    public void linkUp(PeerLink link) {
-        proved.put(link.peer(), link.peerBoot());
-        ended.remove(link.peer());
-        changed();
+    public void onPeerExited(PeerLink link) {
+        authenticatedBoots.remove(link.peer(), link.peerBoot());
+        exitedBoots.put(link.peer(), link.peerBoot());
+        notifyListeners();
     }
 
     @Override
-    public void interrupted(PeerLink link) {
-        changed();
+    public void onLinkUp(PeerLink link) {
+        authenticatedBoots.put(link.peer(), link.peerBoot());
+        exitedBoots.remove(link.peer());
+        notifyListeners();
     }
 
     @Override
-    public void resumed(PeerLink link) {
-        changed();
+    public void onLinkInterrupted(PeerLink link) {
+        notifyListeners();
     }
 
     @Override
-    public void linkDown(PeerLink link) {
-        changed();
+    public void onLinkResumed(PeerLink link) {
+        notifyListeners();
+    }
+
+    @Override
+    public void onLinkDown(PeerLink link) {
+        notifyListeners();
     }
 }

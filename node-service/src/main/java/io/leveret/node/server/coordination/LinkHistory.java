@@ -16,22 +16,22 @@ final class LinkHistory {
     /** A flapping link counts as broken until it has worked for 15 seconds. */
     static final int HOLD_DOWN_SAMPLES = 30;
 
-    private long disconnected;
-    private long connected;
-    private long sinceRecovery = FLAP_WINDOW_SAMPLES;
+    private long disconnectedSamples;
+    private long connectedSamples;
+    private long samplesSinceRecovery = FLAP_WINDOW_SAMPLES;
     private boolean isBroken;
     private boolean isFlapping;
 
     void record(boolean isConnected) {
-        connected = isConnected ? connected + 1 : 0;
-        disconnected = isConnected ? 0 : disconnected + 1;
-        sinceRecovery++;
-        if (!isBroken && disconnected >= GRACE_SAMPLES) {
+        connectedSamples = isConnected ? connectedSamples + 1 : 0;
+        disconnectedSamples = isConnected ? 0 : disconnectedSamples + 1;
+        samplesSinceRecovery++;
+        if (!isBroken && disconnectedSamples >= GRACE_SAMPLES) {
             isBroken = true;
-            isFlapping = sinceRecovery < FLAP_WINDOW_SAMPLES;
-        } else if (isBroken && connected >= (isFlapping ? HOLD_DOWN_SAMPLES : 1)) {
+            isFlapping = samplesSinceRecovery < FLAP_WINDOW_SAMPLES;
+        } else if (isBroken && connectedSamples >= (isFlapping ? HOLD_DOWN_SAMPLES : 1)) {
             isBroken = false;
-            sinceRecovery = 0;
+            samplesSinceRecovery = 0;
         }
     }
 

@@ -28,7 +28,7 @@ public final class LinkMonitor implements PeerLinkStatus {
     private final MetadataStore store;
     private final Supplier<Set<NodeName>> voters;
     private final PeerTransport transport;
-    private final Predicate<Set<NodeName>> hasClientsOfLeadersOn;
+    private final Predicate<Set<NodeName>> usesLeadersOn;
     private final SerialExecutor executor;
     private Map<Peer, LinkHistory> histories = Map.of();
     private volatile Set<NodeName> broken = Set.of();
@@ -40,23 +40,23 @@ public final class LinkMonitor implements PeerLinkStatus {
             MetadataStore store,
             Supplier<Set<NodeName>> voters,
             PeerTransport transport,
-            Predicate<Set<NodeName>> hasClientsOfLeadersOn,
+            Predicate<Set<NodeName>> usesLeadersOn,
             SerialExecutor executor) {
         this.store = store;
         this.voters = voters;
         this.transport = transport;
-        this.hasClientsOfLeadersOn = hasClientsOfLeadersOn;
+        this.usesLeadersOn = usesLeadersOn;
         this.executor = executor;
     }
 
-    /** @param hasClientsOfLeadersOn whether a local client uses a queue that one of the given nodes leads */
+    /** @param usesLeadersOn whether a local client uses a queue that one of the given nodes leads */
     public static LinkMonitor start(
             MetadataStore store,
             Supplier<Set<NodeName>> voters,
             PeerTransport transport,
-            Predicate<Set<NodeName>> hasClientsOfLeadersOn,
+            Predicate<Set<NodeName>> usesLeadersOn,
             SerialExecutor executor) {
-        LinkMonitor monitor = new LinkMonitor(store, voters, transport, hasClientsOfLeadersOn, executor);
+        LinkMonitor monitor = new LinkMonitor(store, voters, transport, usesLeadersOn, executor);
         executor.execute(monitor::sample);
         return monitor;
     }
@@ -76,8 +76,8 @@ public final class LinkMonitor implements PeerLinkStatus {
         boolean isLive = !isPaused && self != null && self.isLive() && self.boot() == store.boot();
         histories = isLive ? sampleLivePeers(image) : Map.of();
         broken = histories.entrySet().stream()
-                .filter(each -> each.getValue().isBroken())
-                .map(each -> each.getKey().name())
+                .filter(entry -> entry.getValue().isBroken())
+                .map(entry -> entry.getKey().name())
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -94,11 +94,11 @@ public final class LinkMonitor implements PeerLinkStatus {
     }
 
     private boolean isConnectedToMajority() {
-        Set<NodeName> all = voters.get();
-        long connected = all.stream()
+        Set<NodeName> currentVoters = voters.get();
+        long connected = currentVoters.stream()
                 .filter(node -> node.equals(store.localNode()) || isConnected(node))
                 .count();
-        return connected >= Majority.of(all.size());
+        return connected >= Majority.of(currentVoters.size());
     }
 
     @Override
@@ -108,7 +108,7 @@ public final class LinkMonitor implements PeerLinkStatus {
     }
 
     @Override
-    public Set<NodeName> broken() {
+    public Set<NodeName> brokenPeers() {
         return broken;
     }
 
@@ -118,8 +118,8 @@ public final class LinkMonitor implements PeerLinkStatus {
     }
 
     @Override
-    public boolean areClientsAffected() {
+    public boolean hasAffectedClients() {
         Set<NodeName> peers = broken;
-        return !peers.isEmpty() && hasClientsOfLeadersOn.test(peers);
+        return !peers.isEmpty() && usesLeadersOn.test(peers);
     }
 }

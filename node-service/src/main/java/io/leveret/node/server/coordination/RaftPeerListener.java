@@ -7,17 +7,17 @@ import io.leveret.node.cluster.raft.RatisMetadataStore;
 /** Tells the metadata which nodes can be reached, and which have ended. */
 public record RaftPeerListener(RatisMetadataStore store) implements PeerListener {
     @Override
-    public void linkUp(PeerLink link) {
-        store.reachableAgain(link.peer());
+    public void onLinkUp(PeerLink link) {
+        store.onNodeReachable(link.peer());
     }
 
     @Override
-    public void resumed(PeerLink link) {
-        store.reachableAgain(link.peer());
+    public void onLinkResumed(PeerLink link) {
+        store.onNodeReachable(link.peer());
     }
 
     @Override
-    public void processEnded(PeerLink link) {
-        store.processEnded(link.peer());
+    public void onPeerExited(PeerLink link) {
+        store.onProcessExited(link.peer());
     }
 }

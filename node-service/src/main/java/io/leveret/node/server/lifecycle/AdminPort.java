@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** The port of the admin that runs beside this node in one container. The admin opens it when it has started. Any thread. */
 public final class AdminPort {
-    private static final int PAUSE_MILLIS = 200;
+    private static final int POLL_MILLIS = 200;
 
     private final InetSocketAddress address;
 
@@ -23,21 +23,21 @@ public final class AdminPort {
     }
 
     /** @return whether the port has opened in about this time */
-    public boolean awaitOpen(int seconds) throws InterruptedException {
-        for (int waited = 0; !isOpen(); waited += PAUSE_MILLIS) {
-            if (waited >= seconds * 1000) {
+    public boolean awaitOpen(int timeoutSeconds) throws InterruptedException {
+        for (int waitedMillis = 0; !isOpen(); waitedMillis += POLL_MILLIS) {
+            if (waitedMillis >= timeoutSeconds * 1000) {
                 return false;
             }
-            Pause.millis(PAUSE_MILLIS);
+            Pause.sleepMillis(POLL_MILLIS);
         }
         return true;
     }
 
     private boolean isOpen() {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(address, PAUSE_MILLIS);
+            socket.connect(address, POLL_MILLIS);
             return true;
-        } catch (IOException closed) {
+        } catch (IOException e) {
             return false;
         }
     }

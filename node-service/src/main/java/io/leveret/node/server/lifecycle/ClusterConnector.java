@@ -27,16 +27,16 @@ import java.util.stream.Collectors;
 /**
  * Brings a starting broker into contact with the other nodes: Raft, links and membership. One thread, which it blocks.
  *
- * @param opened takes the parts that are started here
+ * @param closeStack takes the parts that are started here
  */
 public record ClusterConnector(
         ComponentSettings settings,
-        DataDirectory data,
+        DataDirectory dataDirectory,
         RatisMetadataStore store,
         NettyPeerTransport transport,
         ProgressExchange progress,
-        CloseStack opened,
-        FaultHandler faults) {
+        CloseStack closeStack,
+        FaultHandler faultHandler) {
 
     /**
      * Returns when this node has caught up with a majority, and that majority has the same history.
@@ -44,16 +44,16 @@ public record ClusterConnector(
      * @param restartReason completed when the data folder turns out not to fit the cluster, now or later
      * @param aborted ends all waiting when it fails
      */
-    public void make(
+    public void connect(
             NodeIdentity identity,
-            FailureDetector seen,
+            FailureDetector failureDetector,
             CompletableFuture<RestartReason> restartReason,
             CompletableFuture<Object> aborted)
             throws IOException, InterruptedException, ExecutionException {
-        progress.outvoted()
-                .thenAccept(others -> restartReason.complete(
-                        new RestartReason("its metadata contradicts that of " + others, null, true)));
-        transport.listen(new RaftPeerListener(store));
+        progress.whenOutvoted()
+                .thenAccept(peers -> restartReason.complete(
+                        new RestartReason("its metadata contradicts that of " + peers, null, true)));
+        transport.addListener(new RaftPeerListener(store));
 
         // Before the links: a node that sees a new link calls this node's Raft at once, and backs off if that fails.
         CompletionStage<?> caughtUp = store.start().whenComplete((done, failure) -> {
@@ -61,40 +61,40 @@ public record ClusterConnector(
                 restartReason.complete(RestartReason.of(String.valueOf(failure.getMessage())));
             }
         });
-        progress.start(faults);
+        progress.start(faultHandler);
         transport.start();
         Roster roster = settings.roster();
         linkTo(roster);
         if (settings.config().standby() == null) {
             // A node with a standby is alone in its cluster, and takes over sooner without this.
             HazelcastMembership membership = new HazelcastMembership(settings.membership(identity));
-            seen.listenTo(membership);
-            membership.start(faults);
-            opened.add(membership);
+            failureDetector.listenTo(membership);
+            membership.start(faultHandler);
+            closeStack.add(membership);
         }
-        StartupWaiter wait = new StartupWaiter(aborted);
-        wait.until(
+        StartupWaiter waiter = new StartupWaiter(aborted);
+        waiter.await(
                 caughtUp,
                 () -> "the metadata of a majority; Raft leader: " + Objects.toString(store.raftLeader(), "none")
                         + ", voters: " + store.voters());
         MemberAddress self = settings.config().self();
         while (!self.equals(store.cluster().addresses().get(self.name()))) {
             List<MemberAddress> voters = roster.members().stream()
-                    .filter(each -> store.voters().contains(each.name()))
+                    .filter(address -> store.voters().contains(address.name()))
                     .toList();
-            wait.until(
+            waiter.await(
                     store.propose(new ClusterCommand.PutAddress(self, voters)).handle((outcome, failure) -> true),
                     () -> "the cluster to record this node's address");
         }
-        NodeRenamer.finish(data.files(), store, aborted);
-        opened.add(new RosterUpdater(store, data.files(), roster.clusterId(), this::linkTo, faults));
-        wait.until(progress.confirmed(), () -> "links to a majority that has the same metadata as this node");
+        NodeRenamer.finish(dataDirectory.files(), store, aborted);
+        closeStack.add(new RosterUpdater(store, dataDirectory.files(), roster.clusterId(), this::linkTo, faultHandler));
+        waiter.await(progress.whenConfirmed(), () -> "links to a majority that has the same metadata as this node");
     }
 
     private void linkTo(Roster roster) {
-        transport.members(roster.without(settings.config().nodeName()).members().stream()
+        transport.setMembers(roster.without(settings.config().nodeName()).members().stream()
                 .collect(Collectors.toMap(
                         MemberAddress::name,
-                        each -> InetSocketAddress.createUnresolved(each.host(), each.linkPort()))));
+                        address -> InetSocketAddress.createUnresolved(address.host(), address.linkPort()))));
     }
 }

@@ -38,88 +38,90 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the cluster of a node before its broker starts, and stores it as the roster. {@link ClusterSearch} decides; this
- * class asks the other nodes and the DNS. One thread, which it blocks, but any may call {@link #greeting} and {@link #obstacle()}.
+ * class asks the other nodes and the DNS. One thread, which it blocks, but any may call {@link #discoveryResponse} and {@link #waitReason()}.
  */
 public final class ClusterJoin {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
     private static final long ROUND_MILLIS = 200;
     private static final int ID_BYTES = 16;
-    private static final String ONE_AT_A_TIME = "if this cluster has run before, start its other nodes and keep the"
-            + " settings, or this node may form a second cluster. Only for a cluster that has never run: if your tool"
-            + " starts one host at a time and waits for it, as kolla-ansible does, let the first node form the cluster"
-            + " alone. See docs/operating/clustering.md for the setting of each peer discovery method";
+    private static final String SEQUENTIAL_START_HINT =
+            "if this cluster has run before, start its other nodes and keep the"
+                    + " settings, or this node may form a second cluster. Only for a cluster that has never run: if your tool"
+                    + " starts one host at a time and waits for it, as kolla-ansible does, let the first node form the cluster"
+                    + " alone. See docs/operating/clustering.md for the setting of each peer discovery method";
 
     private final NodeConfig config;
     private final MemberFiles files;
-    private final MajorityFinder others;
+    private final MajorityFinder majorityFinder;
     private final NodeClock clock;
     private final Randomness randomness;
-    private final BooleanSupplier isStopAsked;
+    private final BooleanSupplier isStopRequested;
     private volatile @Nullable ClusterSearch search;
-    private volatile boolean isLookingForTwin;
+    private volatile boolean isCheckingForDuplicate;
 
-    private volatile String obstacle = "";
+    private volatile String waitReason = "";
 
-    /** @param isStopAsked ends all waiting */
-    public ClusterJoin(NodeConfig config, NodeClock clock, Randomness randomness, BooleanSupplier isStopAsked) {
+    /** @param isStopRequested ends all waiting */
+    public ClusterJoin(NodeConfig config, NodeClock clock, Randomness randomness, BooleanSupplier isStopRequested) {
         this.config = config;
-        this.files = MemberFiles.in(config.data());
-        this.others = new MajorityFinder(config, clock, randomness);
+        this.files = MemberFiles.forDataDirectory(config.dataDirectory());
+        this.majorityFinder = new MajorityFinder(config, clock, randomness);
         this.clock = clock;
         this.randomness = randomness;
-        this.isStopAsked = isStopAsked;
+        this.isStopRequested = isStopRequested;
     }
 
     /** The cluster that the data folder belongs to; empty for a new node. */
-    public Optional<Roster> stored() throws IOException {
+    public Optional<Roster> storedRoster() throws IOException {
         Optional<Roster> roster = files.roster();
-        return roster.isEmpty() && MetadataDirectory.hasLog(MetadataDirectory.in(config.data()))
+        return roster.isEmpty() && MetadataDirectory.hasLog(MetadataDirectory.resolve(config.dataDirectory()))
                 ? Optional.of(new Roster(Roster.NO_ID, config.members()))
                 : roster;
     }
 
     /** Whether the data folder belongs to this cluster, which still has the node as a member. */
     public boolean isMemberOf(Roster cluster) throws IOException {
-        return cluster.has(config.nodeName())
-                && stored().filter(own -> own.clusterId().equals(cluster.clusterId()))
+        return cluster.contains(config.nodeName())
+                && storedRoster()
+                        .filter(localRoster -> localRoster.clusterId().equals(cluster.clusterId()))
                         .isPresent();
     }
 
-    /** Why {@link #find} waits for other nodes; empty if it does not. */
-    public String obstacle() {
-        return obstacle;
+    /** Why {@link #findCluster} waits for other nodes; empty if it does not. */
+    public String waitReason() {
+        return waitReason;
     }
 
     /** See {@link io.leveret.node.control.spi.MemberControl#greeting}. */
-    public DiscoveryResponse greeting() throws IOException {
-        if (isLookingForTwin) {
+    public DiscoveryResponse discoveryResponse() throws IOException {
+        if (isCheckingForDuplicate) {
             throw new IllegalStateException(config.nodeName() + " is starting");
         }
-        ClusterSearch running = search;
-        if (running != null) {
-            return running.greeting();
+        ClusterSearch currentSearch = search;
+        if (currentSearch != null) {
+            return currentSearch.localResponse();
         }
-        Roster roster =
-                stored().orElseThrow(() -> new IllegalStateException(config.nodeName() + " belongs to no cluster"));
+        Roster roster = storedRoster()
+                .orElseThrow(() -> new IllegalStateException(config.nodeName() + " belongs to no cluster"));
         return new DiscoveryResponse(config.nodeName(), roster.clusterId(), roster.members());
     }
 
     /** Returns when the node belongs to a cluster. That may take until other nodes have started. */
-    public void find() throws IOException {
-        obstacle = "";
-        stored().ifPresent(this::warnIfSettingsLeadElsewhere);
-        unreachability(stored().map(Roster::members).orElse(config.members()).stream()
+    public void findCluster() throws IOException {
+        waitReason = "";
+        storedRoster().ifPresent(this::warnIfConfiguredPeersDiffer);
+        reachabilityWarning(storedRoster().map(Roster::members).orElse(config.members()).stream()
                         .map(MemberAddress::control))
                 .ifPresent(LOG::warn);
-        if (stored().isEmpty()) {
-            findFirst();
+        if (storedRoster().isEmpty()) {
+            findInitialCluster();
         }
-        claim();
+        claimDataDirectory();
     }
 
     /** The node waits for nobody any more. */
-    public void entered() {
-        obstacle = "";
+    public void clearWaitReason() {
+        waitReason = "";
     }
 
     /** The one instance that changes claims, because it serialises that. */
@@ -129,25 +131,25 @@ public final class ClusterJoin {
 
     /** See {@link MemberFiles#leave}. */
     void leave() throws IOException {
-        Optional<Roster> own;
+        Optional<Roster> localRoster;
         try {
-            own = stored();
+            localRoster = storedRoster();
         } catch (IOException e) {
             return; // a reset must work with a damaged roster, too
         }
-        if (own.isPresent()) {
-            files.leave(own.get());
+        if (localRoster.isPresent()) {
+            files.leave(localRoster.get());
         }
     }
 
-    private void warnIfSettingsLeadElsewhere(Roster roster) {
-        List<NodeName> listed = new Roster(Roster.NO_ID, config.members())
+    private void warnIfConfiguredPeersDiffer(Roster roster) {
+        List<NodeName> configuredPeers = new Roster(Roster.NO_ID, config.members())
                 .without(config.nodeName())
                 .names();
-        boolean isElsewhere = listed.isEmpty()
-                ? config.discovery().namesOthers() && roster.members().size() == 1
-                : listed.stream().noneMatch(roster::has);
-        if (isElsewhere) {
+        boolean isMismatch = configuredPeers.isEmpty()
+                ? config.discovery().impliesOtherNodes() && roster.members().size() == 1
+                : configuredPeers.stream().noneMatch(roster::contains);
+        if (isMismatch) {
             LOG.warn(
                     "the settings name other nodes, but the data of this node belongs to the cluster of {}, and it stays there. To move it, use join_cluster, which sets its messages aside",
                     roster.names());
@@ -159,76 +161,82 @@ public final class ClusterJoin {
      *
      * @throws IOException when the folder is that of another node, or a copy whose original runs
      */
-    public void claim() throws IOException {
+    public void claimDataDirectory() throws IOException {
 
         Owner self = new Owner(
                 config.nodeName(),
                 config.clusterInterface() + ":" + config.self().controlPort());
-        if (takeNewName(self)) {
+        if (applyPendingRename(self)) {
             return;
         }
-        Owner last = files.owner().orElse(null);
-        Roster roster = stored().orElseThrow();
-        if (last != null && !last.node().equals(self.node())) {
-            throw new IOException("the data in " + config.data() + " does not belong to " + self.node() + ", but to "
-                    + last.node() + ". Give the node its former name, or an empty data directory");
+        Owner previousOwner = files.readOwner().orElse(null);
+        Roster roster = storedRoster().orElseThrow();
+        if (previousOwner != null && !previousOwner.node().equals(self.node())) {
+            throw new IOException(
+                    "the data in " + config.dataDirectory() + " does not belong to " + self.node() + ", but to "
+                            + previousOwner.node() + ". Give the node its former name, or an empty data directory");
         }
-        if (self.equals(last) || !roster.has(self.node())) {
+        if (self.equals(previousOwner) || !roster.contains(self.node())) {
             return;
         }
-        if (last != null) {
-            refuseTwin(roster);
+        if (previousOwner != null) {
+            checkNoDuplicateNode(roster);
         }
         files.store(self);
     }
 
     /** Does the part of a {@link NodeRenamer} that comes before the store opens. Returns false if there is none to do. */
-    private boolean takeNewName(Owner self) throws IOException {
-        RenameRequest order = files.newName().orElse(null);
-        Roster roster = stored().orElseThrow();
-        if (order == null || !roster.has(order.from())) {
+    private boolean applyPendingRename(Owner self) throws IOException {
+        RenameRequest pendingRename = files.readRenameRequest().orElse(null);
+        Roster roster = storedRoster().orElseThrow();
+        if (pendingRename == null || !roster.contains(pendingRename.from())) {
             return false;
         }
-        boolean isBegun =
-                files.owner().filter(last -> last.node().equals(order.to())).isPresent();
-        if (!isBegun && self.node().equals(order.from())) {
-            LOG.warn("the rename to {} is cancelled, because this node was started as {}", order.to(), order.from());
-            files.removeNewName();
+        boolean isStarted = files.readOwner()
+                .filter(previousOwner -> previousOwner.node().equals(pendingRename.to()))
+                .isPresent();
+        if (!isStarted && self.node().equals(pendingRename.from())) {
+            LOG.warn(
+                    "the rename to {} is cancelled, because this node was started as {}",
+                    pendingRename.to(),
+                    pendingRename.from());
+            files.removeRenameRequest();
         }
-        if (!self.node().equals(order.to())) {
+        if (!self.node().equals(pendingRename.to())) {
             return false;
         }
-        awaitMajorityFor(order, roster);
+        awaitMajorityForRename(pendingRename, roster);
         // From here on the former name cannot use the data.
         files.store(self);
-        Roster renamed = roster.without(order.from()).with(config.self());
-        NodeRenamer.prepare(new ComponentSettings(config, renamed, "", null).metadata(config.data()));
+        Roster renamed = roster.without(pendingRename.from()).with(config.self());
+        NodeRenamer.prepare(new ComponentSettings(config, renamed, "", null).metadata(config.dataDirectory()));
         files.store(renamed);
         return true;
     }
 
     /** Nodes that all gave up their names at once would have no voters left. While they wait here, they can go back. */
-    private void awaitMajorityFor(RenameRequest order, Roster roster) throws IOException {
+    private void awaitMajorityForRename(RenameRequest pendingRename, Roster roster) throws IOException {
         int size = roster.members().size();
 
         while (size > 1
-                && others.ask(roster, Set.of(order.from()), answer -> false)
+                && majorityFinder
+                                .query(roster, Set.of(pendingRename.from()), response -> false)
                                 .join()
                                 .size()
                         <= size / 2) {
-            pause(List.of("a majority must run without this node to rename it. A start as " + order.from()
+            logAndSleep(List.of("a majority must run without this node to rename it. A start as " + pendingRename.from()
                     + " cancels the rename"));
         }
-        Set<String> addresses = roster.without(order.from()).members().stream()
+        Set<String> addresses = roster.without(pendingRename.from()).members().stream()
                 .map(MemberAddress::control)
                 .collect(Collectors.toSet());
-        for (DiscoveryResponse each : ask(addresses, new ArrayList<>())) {
-            Roster theirs = each.cluster()
+        for (DiscoveryResponse response : queryPeers(addresses, new ArrayList<>())) {
+            Roster peerRoster = response.cluster()
                     .filter(other -> other.clusterId().equals(roster.clusterId()))
                     .orElse(roster);
-            if (theirs.has(order.to()) || !theirs.has(order.from())) {
-                throw new IOException("since rename_cluster_node, the cluster has gained another " + order.to()
-                        + " or has forgotten " + order.from() + ". Start this node under its former name");
+            if (peerRoster.contains(pendingRename.to()) || !peerRoster.contains(pendingRename.from())) {
+                throw new IOException("since rename_cluster_node, the cluster has gained another " + pendingRename.to()
+                        + " or has forgotten " + pendingRename.from() + ". Start this node under its former name");
             }
         }
     }
@@ -238,33 +246,34 @@ public final class ClusterJoin {
      *
      * @throws IOException when another process answers under this node's name
      */
-    void refuseTwin(Roster roster) throws IOException {
-        isLookingForTwin = true;
+    void checkNoDuplicateNode(Roster roster) throws IOException {
+        isCheckingForDuplicate = true;
         try {
-            List<CompletableFuture<Boolean>> answers = roster.without(config.nodeName()).members().stream()
-                    .map(each -> others.client()
-                            .askThrough(each.control(), config.nodeName())
-                            .handle((answer, failure) -> failure == null
-                                    && answer.node().equals(config.nodeName())
-                                    && roster.clusterId().equals(answer.clusterId())))
+            List<CompletableFuture<Boolean>> responses = roster.without(config.nodeName()).members().stream()
+                    .map(address -> majorityFinder
+                            .client()
+                            .discoverVia(address.control(), config.nodeName())
+                            .handle((response, failure) -> failure == null
+                                    && response.node().equals(config.nodeName())
+                                    && roster.clusterId().equals(response.clusterId())))
                     .toList();
-            if (answers.stream().anyMatch(CompletableFuture::join)) {
-                throw new IOException("the data in " + config.data() + " is a copy: " + config.nodeName()
+            if (responses.stream().anyMatch(CompletableFuture::join)) {
+                throw new IOException("the data in " + config.dataDirectory() + " is a copy: " + config.nodeName()
                         + " is already running. Give this node another name and an empty data"
                         + " directory, or stop the other one permanently");
             }
         } finally {
-            isLookingForTwin = false;
+            isCheckingForDuplicate = false;
         }
     }
 
-    private void findFirst() throws IOException {
+    private void findInitialCluster() throws IOException {
         List<String> contacts = config.discovery().contacts();
         try {
-            Roster found = contacts.isEmpty()
+            Roster foundRoster = contacts.isEmpty()
                     ? search()
-                    : clusterOf(new TreeSet<>(contacts), Duration.ofNanos(Long.MAX_VALUE));
-            enter(found, !contacts.isEmpty() || !found.has(config.nodeName()));
+                    : fetchRoster(new TreeSet<>(contacts), Duration.ofNanos(Long.MAX_VALUE));
+            enter(foundRoster, !contacts.isEmpty() || !foundRoster.contains(config.nodeName()));
         } finally {
             search = null;
         }
@@ -279,85 +288,88 @@ public final class ClusterJoin {
     private Roster search() {
         byte[] id = new byte[ID_BYTES];
         randomness.fill(id);
-        ClusterSearch running = new ClusterSearch(
+        ClusterSearch currentSearch = new ClusterSearch(
                 config.nodeName(),
                 config.members(),
-                config.discovery().foundersMin(),
+                config.discovery().minFounders(),
                 HexFormat.of().formatHex(id));
-        search = running;
-        long patienceEnd = clock.nanoTime() + config.netTickTime().toNanos();
+        search = currentSearch;
+        long deadlineNanos = clock.nanoTime() + config.netTickTime().toNanos();
         while (true) {
             List<String> problems = new ArrayList<>();
-            Set<String> addresses = new TreeSet<>(lookUp(problems));
-            config.members().forEach(each -> addresses.add(each.control()));
-            running.greeting().members().forEach(each -> addresses.add(each.control()));
+            Set<String> addresses = new TreeSet<>(resolveDnsPeers(problems));
+            config.members().forEach(address -> addresses.add(address.control()));
+            currentSearch.localResponse().members().forEach(address -> addresses.add(address.control()));
             addresses.remove(config.self().control());
-            List<DiscoveryResponse> answers = ask(addresses, problems);
+            List<DiscoveryResponse> responses = queryPeers(addresses, problems);
             // A silent address may be that of a cluster which exists, or of a node that starts a moment later.
-            boolean isGivenUp = clock.nanoTime() - patienceEnd >= 0 && running.canDoWithout(problems.size(), answers);
-            if (problems.isEmpty() || isGivenUp || answers.stream().anyMatch(each -> each.clusterId() != null)) {
-                Optional<Roster> found = running.round(answers);
-                if (found.isPresent()) {
-                    return found.get();
+            boolean canSkipUnresponsive =
+                    clock.nanoTime() - deadlineNanos >= 0 && currentSearch.canFormWithout(problems.size(), responses);
+            if (problems.isEmpty()
+                    || canSkipUnresponsive
+                    || responses.stream().anyMatch(response -> response.clusterId() != null)) {
+                Optional<Roster> foundRoster = currentSearch.processRound(responses);
+                if (foundRoster.isPresent()) {
+                    return foundRoster.get();
                 }
-                problems.add(running.obstacle());
+                problems.add(currentSearch.waitReason());
             }
-            boolean isAnySilent = answers.size() < addresses.size();
-            boolean isOverdue = clock.nanoTime() - patienceEnd >= 0;
-            unreachability(addresses.stream())
-                    .or(() -> isAnySilent && isOverdue ? Optional.of(ONE_AT_A_TIME) : Optional.empty())
+            boolean hasUnresponsivePeer = responses.size() < addresses.size();
+            boolean isOverdue = clock.nanoTime() - deadlineNanos >= 0;
+            reachabilityWarning(addresses.stream())
+                    .or(() -> hasUnresponsivePeer && isOverdue ? Optional.of(SEQUENTIAL_START_HINT) : Optional.empty())
                     .ifPresent(problems::add);
-            pause(problems);
+            logAndSleep(problems);
         }
     }
 
     /**
      * The cluster of another node. Waits for it, because scripts start all nodes at once.
      *
-     * @param control as host:port
+     * @param controlAddress as host:port
      * @throws IllegalStateException when the node names none in time, or could not reach this node
      */
-    public Roster clusterOf(String control, Duration within) {
-        return clusterOf(Set.of(control), within);
+    public Roster fetchRoster(String controlAddress, Duration timeout) {
+        return fetchRoster(Set.of(controlAddress), timeout);
     }
 
-    private Roster clusterOf(Set<String> controls, Duration within) {
+    private Roster fetchRoster(Set<String> controlAddresses, Duration timeout) {
         long start = clock.nanoTime();
         while (true) {
             List<String> problems = new ArrayList<>();
             List<DiscoveryResponse> members = new ArrayList<>();
-            for (DiscoveryResponse answer : ask(controls, problems)) {
-                if (answer.cluster().isPresent()) {
-                    members.add(answer);
+            for (DiscoveryResponse response : queryPeers(controlAddresses, problems)) {
+                if (response.cluster().isPresent()) {
+                    members.add(response);
                 } else {
-                    problems.add(answer.node() + " is still looking for a cluster");
+                    problems.add(response.node() + " is still looking for a cluster");
                 }
             }
-            long clusters = members.stream()
+            long clusterCount = members.stream()
                     .map(DiscoveryResponse::clusterId)
                     .distinct()
                     .count();
-            if (clusters == 1) {
-                checkPartner(members.get(0));
+            if (clusterCount == 1) {
+                validatePeer(members.get(0));
                 return members.get(0).cluster().orElseThrow();
-            } else if (clusters > 1) {
-                problems.add(0, ClusterSearch.disagreement(members));
+            } else if (clusterCount > 1) {
+                problems.add(0, ClusterSearch.describeConflict(members));
             }
-            if (clock.nanoTime() - start >= within.toNanos()) {
+            if (clock.nanoTime() - start >= timeout.toNanos()) {
                 throw new IllegalStateException(
                         problems.get(0) + ". Check that the node is running, and listens on an address that this"
                                 + " node can reach: see docs/operating/clustering.md");
             }
-            pause(problems);
+            logAndSleep(problems);
         }
     }
 
-    private void checkPartner(DiscoveryResponse other) {
+    private void validatePeer(DiscoveryResponse other) {
         if (other.node().equals(config.nodeName())) {
             throw new IllegalStateException("cannot cluster node with itself: " + other.node());
         }
         if (isLoopback(config.clusterInterface())
-                && other.members().stream().noneMatch(each -> isLoopback(each.host()))) {
+                && other.members().stream().noneMatch(address -> isLoopback(address.host()))) {
             throw new IllegalStateException(other.node() + " could not reach this node, which listens on "
                     + config.clusterInterface() + ". Give it another address: see docs/operating/clustering.md");
         }
@@ -366,15 +378,17 @@ public final class ClusterJoin {
     /**
      * Why the other nodes cannot reach this one; empty if they may. It is no error, because a sidecar may forward to loopback.
      *
-     * @param controls their addresses, as host:port
+     * @param controlAddresses their addresses, as host:port
      */
-    private Optional<String> unreachability(Stream<String> controls) {
+    private Optional<String> reachabilityWarning(Stream<String> controlAddresses) {
         if (!isLoopback(config.clusterInterface())) {
             return Optional.empty();
         }
-        return controls.map(each -> each.substring(0, each.lastIndexOf(':')))
-                .filter(host ->
-                        resolved(host).filter(each -> !each.isLoopbackAddress()).isPresent())
+        return controlAddresses
+                .map(each -> each.substring(0, each.lastIndexOf(':')))
+                .filter(host -> resolve(host)
+                        .filter(address -> !address.isLoopbackAddress())
+                        .isPresent())
                 .findFirst()
                 .map(host ->
                         "the inter-node ports of this node listen on the loopback address " + config.clusterInterface()
@@ -384,10 +398,10 @@ public final class ClusterJoin {
     }
 
     private static boolean isLoopback(String host) {
-        return resolved(host).filter(InetAddress::isLoopbackAddress).isPresent();
+        return resolve(host).filter(InetAddress::isLoopbackAddress).isPresent();
     }
 
-    private static Optional<InetAddress> resolved(String host) {
+    private static Optional<InetAddress> resolve(String host) {
         try {
             return Optional.of(InetAddress.getByName(host));
         } catch (UnknownHostException e) {
@@ -396,17 +410,17 @@ public final class ClusterJoin {
     }
 
     /** The control addresses behind the name in the DNS. All these nodes have the same ports. */
-    private List<String> lookUp(List<String> problems) {
+    private List<String> resolveDnsPeers(List<String> problems) {
         String name = config.discovery().dnsName();
         if (name == null) {
             return List.of();
         }
-        boolean isVersion6 = config.clusterInterface().contains(":");
+        boolean isIpv6 = config.clusterInterface().contains(":");
         try {
             return Stream.of(InetAddress.getAllByName(name))
                     .map(InetAddress::getHostAddress)
-                    .filter(each -> each.contains(":") == isVersion6)
-                    .map(each -> (isVersion6 ? "[" + each + "]" : each) + ":"
+                    .filter(each -> each.contains(":") == isIpv6)
+                    .map(each -> (isIpv6 ? "[" + each + "]" : each) + ":"
                             + config.self().controlPort())
                     .toList();
         } catch (UnknownHostException e) {
@@ -415,38 +429,39 @@ public final class ClusterJoin {
         }
     }
 
-    private List<DiscoveryResponse> ask(Set<String> addresses, List<String> problems) {
-        List<DiscoveryResponse> answers = new ArrayList<>();
-        for (CompletableFuture<DiscoveryResponse> each :
-                addresses.stream().map(address -> others.client().ask(address)).toList()) {
+    private List<DiscoveryResponse> queryPeers(Set<String> addresses, List<String> problems) {
+        List<DiscoveryResponse> responses = new ArrayList<>();
+        for (CompletableFuture<DiscoveryResponse> future : addresses.stream()
+                .map(address -> majorityFinder.client().discover(address))
+                .toList()) {
             try {
-                answers.add(each.join());
+                responses.add(future.join());
             } catch (CompletionException e) {
                 problems.add(String.valueOf(
                         Objects.requireNonNullElse(e.getCause(), e).getMessage()));
             }
         }
-        return answers;
+        return responses;
     }
 
-    MajorityFinder others() {
-        return others;
+    MajorityFinder majorityFinder() {
+        return majorityFinder;
     }
 
     /** Says what the node waits for, and waits a moment. @throws IllegalStateException when the broker is stopped */
-    void pause(List<String> problems) {
+    void logAndSleep(List<String> problems) {
         String line = String.join("; ", problems);
-        if (!line.equals(obstacle)) {
-            obstacle = line;
+        if (!line.equals(waitReason)) {
+            waitReason = line;
             LOG.info("waiting for other nodes: {}", line);
         }
-        if (isStopAsked.getAsBoolean()) {
+        if (isStopRequested.getAsBoolean()) {
             throw new IllegalStateException("the broker was stopped during peer discovery");
         }
         try {
-            Pause.millis(ROUND_MILLIS);
+            Pause.sleepMillis(ROUND_MILLIS);
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             throw new IllegalStateException("interrupted during peer discovery", e);
         }
     }

@@ -37,18 +37,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterLeave {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterLeave.class);
-    private static final long LOOK_MILLIS = 200;
-    private static final Duration MOVE_WITHIN = Duration.ofSeconds(15);
-    private static final int NAMED_MAX = 5;
+    private static final long POLL_MILLIS = 200;
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(15);
+    private static final int MAX_LISTED_QUEUES = 5;
 
     private final RatisMetadataStore store;
     private final LocalReplicas replicas;
     private final DiscoveryClient peers;
     private final NodeName self;
-    private final CompletableFuture<Object> ended;
-    private String obstacle = "it cannot reach a majority of the nodes. Start them";
-    private List<QueueName> unmirrored = List.of();
-    private CompletableFuture<Boolean> asking = CompletableFuture.completedFuture(true);
+    private final CompletableFuture<Object> aborted;
+    private String waitReason = "it cannot reach a majority of the nodes. Start them";
+    private List<QueueName> unmirroredQueues = List.of();
+    private CompletableFuture<Boolean> pendingSyncRequests = CompletableFuture.completedFuture(true);
 
     /** Starts the parts of a broker that other nodes see. */
     @FunctionalInterface
@@ -56,14 +56,17 @@ public final class ClusterLeave {
         void run() throws IOException, InterruptedException, ExecutionException;
     }
 
-    /** @param ended ends all waiting when it fails, also that of the start */
+    /** @param aborted ends all waiting when it fails, also that of the start */
     public ClusterLeave(
-            RatisMetadataStore store, LocalReplicas replicas, DiscoveryClient peers, CompletableFuture<Object> ended) {
+            RatisMetadataStore store,
+            LocalReplicas replicas,
+            DiscoveryClient peers,
+            CompletableFuture<Object> aborted) {
         this.peers = peers;
         this.store = store;
         this.replicas = replicas;
         this.self = store.localNode();
-        this.ended = ended;
+        this.aborted = aborted;
     }
 
     /**
@@ -72,95 +75,97 @@ public final class ClusterLeave {
      * @return the queues that the cluster has lost, because they were not mirrored; no list if the node must begin anew
      * @throws IllegalStateException says what was in the way when the time was over
      */
-    public Optional<List<QueueName>> run(StartupStep start, Duration within) throws IOException, InterruptedException {
-        CompletableFuture<?> removed = store.removal().expect().toCompletableFuture();
-        removed.whenComplete((done, refusal) -> ended.completeExceptionally(
-                Objects.requireNonNullElse(refusal, new IllegalStateException("this node has left"))));
-        ended.orTimeout(within.toMillis(), TimeUnit.MILLISECONDS);
+    public Optional<List<QueueName>> run(StartupStep start, Duration timeout) throws IOException, InterruptedException {
+        CompletableFuture<?> removed = store.voterRemoval().expectRemoval().toCompletableFuture();
+        removed.whenComplete((done, failure) -> aborted.completeExceptionally(
+                Objects.requireNonNullElse(failure, new IllegalStateException("this node has left"))));
+        aborted.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         try {
             start.run();
             if (!leave()) {
                 return Optional.empty();
             }
         } catch (ExecutionException e) {
-            String why = removed.handle((done, refusal) -> refusal == null ? null : refusal.getMessage())
-                    .getNow(ended.isDone() ? obstacle : String.valueOf(e.getMessage()));
-            if (why != null) {
+            String reason = removed.handle((done, failure) -> failure == null ? null : failure.getMessage())
+                    .getNow(aborted.isDone() ? waitReason : String.valueOf(e.getMessage()));
+            if (reason != null) {
                 throw new IllegalStateException(
-                        "node " + self + " cannot leave its cluster, and keeps its data: " + why
+                        "node " + self + " cannot leave its cluster, and keeps its data: " + reason
                                 + ", and try again. 'force_reset' deletes the data, even if messages are lost",
                         e);
             }
         }
-        return Optional.of(unmirrored);
+        return Optional.of(unmirroredQueues);
     }
 
     /** Returns false if a queue needs this node after the handover. */
     private boolean leave() throws InterruptedException, ExecutionException {
-        while (!isLast() && !(areQueuesSafe() && doesMajorityRemain())) {
+        while (!isLastMember() && !(checkAndSyncQueues() && checkMajorityRemains())) {
             pause();
         }
         LOG.info(
                 "all mirrored queues of {} are in sync on other nodes, so it" + " hands its leaders over and leaves",
                 self);
-        await(replicas.stop(MOVE_WITHIN.toNanos(), () -> {}));
-        while (!isLast() && store.cluster().node(self) != null) {
-            if (areQueuesSafe()) {
+        await(replicas.stop(HANDOVER_TIMEOUT.toNanos(), () -> {}));
+        while (!isLastMember() && store.cluster().node(self) != null) {
+            if (checkAndSyncQueues()) {
                 proposeToLeave();
-            } else if (isAwaited()) {
+            } else if (isNeededByAnyQueue()) {
                 return false;
             }
             pause();
         }
-        obstacle = "the remaining nodes have not agreed yet. Check that they are running";
+        waitReason = "the remaining nodes have not agreed yet. Check that they are running";
         if (store.cluster().node(self) == null) {
-            store.removal().resign();
+            store.voterRemoval().resign();
         }
-        while (!isLast()) {
+        while (!isLastMember()) {
             pause();
         }
         return true;
     }
 
     /** Whether a queue has no leader, or lacks messages of this node. A queue whose leader has just moved only needs a moment. */
-    private boolean isAwaited() {
+    private boolean isNeededByAnyQueue() {
         return store.cluster().placements().values().stream()
-                .anyMatch(each -> each.isAbandoned(self)
-                        || (each.leader() == null
-                                && each.replica(self) != null
-                                && each.replicas().size() > 1));
+                .anyMatch(placement -> placement.isAbandoned(self)
+                        || (placement.leader() == null
+                                && placement.replica(self) != null
+                                && placement.replicas().size() > 1));
     }
 
-    private boolean isLast() {
-        return others().isEmpty();
+    private boolean isLastMember() {
+        return otherMembers().isEmpty();
     }
 
     /** Also those without a vote: after force_boot they return for what only this node has. */
-    private List<NodeName> others() {
+    private List<NodeName> otherMembers() {
         return Stream.concat(store.voters().stream(), store.cluster().nodes().keySet().stream())
-                .filter(each -> !each.equals(self))
+                .filter(node -> !node.equals(self))
                 .distinct()
                 .sorted()
                 .toList();
     }
 
     /** Also begins to synchronise the queues that are not, because their policy may leave that to an operator. */
-    private boolean areQueuesSafe() {
-        List<QueueName> needing = store.cluster().queuesNeeding(self);
-        if (!needing.isEmpty()) {
-            needing.forEach(replicas::synchronise);
-            askLeadersToSynchronise(needing);
-            obstacle = "no other running node has all messages of "
-                    + needing.stream().limit(NAMED_MAX).toList()
-                    + (needing.size() > NAMED_MAX ? " and " + (needing.size() - NAMED_MAX) + " more" : "")
+    private boolean checkAndSyncQueues() {
+        List<QueueName> dependentQueues = store.cluster().queuesDependingOn(self);
+        if (!dependentQueues.isEmpty()) {
+            dependentQueues.forEach(replicas::synchronise);
+            requestSyncFromLeaders(dependentQueues);
+            waitReason = "no other running node has all messages of "
+                    + dependentQueues.stream().limit(MAX_LISTED_QUEUES).toList()
+                    + (dependentQueues.size() > MAX_LISTED_QUEUES
+                            ? " and " + (dependentQueues.size() - MAX_LISTED_QUEUES) + " more"
+                            : "")
                     + ". Start the nodes of the mirrors, or let the policy ask for a mirror on another node";
         }
-        return needing.isEmpty();
+        return dependentQueues.isEmpty();
     }
 
     /** A replica that was merged counts as needed until it is in sync, and its leader is elsewhere. One request at a time. */
-    private void askLeadersToSynchronise(List<QueueName> queues) {
-        if (!asking.isDone()) {
+    private void requestSyncFromLeaders(List<QueueName> queues) {
+        if (!pendingSyncRequests.isDone()) {
             return;
         }
         ClusterImage image = store.cluster();
@@ -171,29 +176,29 @@ public final class ClusterLeave {
                     ? null
                     : image.addresses().get(leader);
             if (address != null) {
-                asking = asking.thenCompose(done -> ended.isDone()
+                pendingSyncRequests = pendingSyncRequests.thenCompose(done -> aborted.isDone()
                         ? CompletableFuture.completedFuture(false)
                         : peers.synchronise(address.control(), each));
             }
         }
     }
 
-    private boolean doesMajorityRemain() {
-        List<NodeName> others = others();
+    private boolean checkMajorityRemains() {
+        List<NodeName> others = otherMembers();
         List<NodeName> down =
-                others.stream().filter(each -> !store.cluster().isLive(each)).toList();
-        boolean isEnough = 2 * down.size() < others.size();
-        obstacle = isEnough
+                others.stream().filter(node -> !store.cluster().isLive(node)).toList();
+        boolean hasMajority = 2 * down.size() < others.size();
+        waitReason = hasMajority
                 ? "the other nodes have not agreed yet. Check that they are running"
                 : "the other nodes would have no majority. Start or forget " + down;
-        return isEnough;
+        return hasMajority;
     }
 
     /** A proposal may be refused, or get no answer. The image shows what has become of it. */
     private void proposeToLeave() throws InterruptedException, ExecutionException {
         ClusterImage image = store.cluster();
-        unmirrored = image.placements().values().stream()
-                .filter(each -> each.nodes().equals(List.of(self)))
+        unmirroredQueues = image.placements().values().stream()
+                .filter(placement -> placement.nodes().equals(List.of(self)))
                 .map(QueuePlacement::queue)
                 .toList();
         ClusterCommand next = image.isLive(self)
@@ -203,13 +208,13 @@ public final class ClusterLeave {
     }
 
     private void pause() throws InterruptedException, ExecutionException {
-        Pause.millis(LOOK_MILLIS);
-        if (ended.isDone()) {
-            ended.get();
+        Pause.sleepMillis(POLL_MILLIS);
+        if (aborted.isDone()) {
+            aborted.get();
         }
     }
 
     private void await(CompletionStage<?> stage) throws InterruptedException, ExecutionException {
-        CompletableFuture.anyOf(ended, stage.toCompletableFuture()).get();
+        CompletableFuture.anyOf(aborted, stage.toCompletableFuture()).get();
     }
 }

@@ -35,7 +35,7 @@ public final class ClusterRestartDetector {
     private final MetadataStore store;
     private final NettyPeerTransport transport;
     private final SerialExecutor executor;
-    private final Set<ClusterNode> exited = ConcurrentHashMap.newKeySet();
+    private final Set<ClusterNode> exitedNodes = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
 
     private ClusterRestartDetector(MetadataStore store, NettyPeerTransport transport, SerialExecutor executor) {
@@ -59,16 +59,16 @@ public final class ClusterRestartDetector {
             return;
         }
         Map<NodeName, Long> exitedBoots = new HashMap<>();
-        boolean isProved = true;
+        boolean haveAllExited = true;
         for (ClusterNode node : image.nodes().values()) {
             if (node.isLive() && hasExited(node)) {
                 exitedBoots.put(node.name(), node.boot());
             } else if (node.isLive()) {
-                isProved = false;
-                transport.isRefusing(node.name()).thenAccept(isRefusing -> onProbed(node, isRefusing));
+                haveAllExited = false;
+                transport.checkConnectionRefused(node.name()).thenAccept(isRefusing -> onProbeResult(node, isRefusing));
             }
         }
-        if (isProved) {
+        if (haveAllExited) {
             deleteExchanges(image, exitedBoots);
         } else if (pollsLeft > 0) {
             executor.schedule(() -> poll(pollsLeft - 1), POLL_NANOS);
@@ -86,13 +86,13 @@ public final class ClusterRestartDetector {
     private boolean hasExited(ClusterNode node) {
         PeerLink link = transport.link(node.name());
         return node.name().equals(store.localNode())
-                || exited.contains(node)
+                || exitedNodes.contains(node)
                 || (link != null && link.peerBoot() != node.boot());
     }
 
-    private void onProbed(ClusterNode node, boolean isRefusing) {
+    private void onProbeResult(ClusterNode node, boolean isRefusing) {
         if (isRefusing) {
-            exited.add(node);
+            exitedNodes.add(node);
         }
     }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param lease null: no other process waits for the data
  */
 public record DataDirectory(Path path, @Nullable Lease lease) {
-    private static final String JOURNAL = "journal";
+    private static final String JOURNAL_DIRECTORY = "journal";
 
     /**
      * Locks the folder against other processes of this machine. Closing the result also ends the lease.
@@ -37,32 +37,32 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
      * @throws IOException when another process uses the folder
      */
     public AutoCloseable lock() throws IOException {
-        Lease held = lease;
-        if (held == null) {
+        Lease currentLease = lease;
+        if (currentLease == null) {
             return lockWithoutLease();
         }
         DirectoryLock lock = null;
         try {
             StoredVersions.requireCurrent(path);
-            DirectoryLock taken = DirectoryLock.take(path);
-            lock = taken;
+            DirectoryLock acquiredLock = DirectoryLock.acquire(path);
+            lock = acquiredLock;
             return () -> {
-                taken.close();
-                held.close();
+                acquiredLock.close();
+                currentLease.close();
             };
         } finally {
             if (lock == null) {
-                held.close();
+                currentLease.close();
             }
         }
     }
 
     /** As {@link #lock}, for a node without a standby. */
     DirectoryLock lockWithoutLease() throws IOException {
-        if (Standby.isUsed(path)) {
+        if (Standby.isSharedDirectory(path)) {
             throw new IOException("the data in " + path + " belongs to a node with LEVERET_STANDBY=true");
         }
-        return DirectoryLock.take(path);
+        return DirectoryLock.acquire(path);
     }
 
     /** Work on the files of a broker that is closed. */
@@ -72,12 +72,12 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
     }
 
     /** Does the work under {@link #lockWithoutLease}. */
-    public <T> T locked(IoCallable<T> work) throws IOException {
-        DirectoryLock held = lockWithoutLease();
+    public <T> T callWithLock(IoCallable<T> operation) throws IOException {
+        DirectoryLock lock = lockWithoutLease();
         try {
-            return work.run();
+            return operation.run();
         } finally {
-            held.close();
+            lock.close();
         }
     }
 
@@ -87,58 +87,58 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
         void run() throws IOException;
     }
 
-    /** As {@link #locked}. */
-    public void change(IoRunnable change) throws IOException {
-        locked(() -> {
-            change.run();
+    /** As {@link #callWithLock}. */
+    public void runWithLock(IoRunnable operation) throws IOException {
+        callWithLock(() -> {
+            operation.run();
             return true;
         });
     }
 
     MemberFiles files() {
-        return MemberFiles.in(path);
+        return MemberFiles.forDataDirectory(path);
     }
 
     boolean hasJournal() throws IOException {
-        return FileTree.exists(path.resolve(JOURNAL));
+        return FileTree.exists(path.resolve(JOURNAL_DIRECTORY));
     }
 
     /** Deletes messages and metadata. Other files stay, such as the secret. The caller holds the lock. */
     void reset(Randomness randomness, NodeClock clock) throws IOException {
-        files().beginReset();
+        files().startReset();
         finishReset(randomness, clock);
     }
 
     /** Completes a reset that was interrupted, if there was one. The caller holds the lock. */
     public void finishReset(Randomness randomness, NodeClock clock) throws IOException {
         if (files().isResetting()) {
-            FileTree.delete(MetadataDirectory.in(path));
-            FileTree.delete(path.resolve(JOURNAL));
-            NodeIdentity.renew(path, randomness, clock);
-            files().endReset();
+            FileTree.delete(MetadataDirectory.resolve(path));
+            FileTree.delete(path.resolve(JOURNAL_DIRECTORY));
+            NodeIdentity.renewStoreId(path, randomness, clock);
+            files().finishReset();
         }
     }
 
-    public FileJournal openJournal(NodeClock clock, FaultHandler faults, DiskStallDetector deadline)
+    public FileJournal openJournal(NodeClock clock, FaultHandler faultHandler, DiskStallDetector stallDetector)
             throws IOException {
-        Path folder = path.resolve(JOURNAL);
+        Path directory = path.resolve(JOURNAL_DIRECTORY);
         JournalSettings settings =
                 JournalSettings.standard(Files.getFileStore(path).getTotalSpace(), HeapBudget.heapBytes());
         return lease == null
-                ? FileJournal.open(folder, settings, clock, faults, deadline)
-                : FileJournal.openLeased(folder, settings, clock, faults, deadline, lease);
+                ? FileJournal.open(directory, settings, clock, faultHandler, stallDetector)
+                : FileJournal.openLeased(directory, settings, clock, faultHandler, stallDetector, lease);
     }
 
     /** Starts to write to the disk regularly, so that the deadline hears when it hangs. A lease does the same. */
-    public AutoCloseable startProbe(DiskStallDetector deadline, FaultHandler faults) throws IOException {
-        return lease == null ? DiskProbe.start(path.resolve("probe"), deadline, faults) : () -> {};
+    public AutoCloseable startProbe(DiskStallDetector stallDetector, FaultHandler faultHandler) throws IOException {
+        return lease == null ? DiskProbe.start(path.resolve("probe"), stallDetector, faultHandler) : () -> {};
     }
 
     /**
      * Completes at once, or when it is certain that the next owner of the folder finds everything that was durable
      * before this call.
      */
-    public CompletionStage<@Nullable Void> isKept() {
-        return lease == null ? CompletableFuture.completedFuture(null) : lease.isKept();
+    public CompletionStage<@Nullable Void> confirmOwnership() {
+        return lease == null ? CompletableFuture.completedFuture(null) : lease.confirmOwnership();
     }
 }

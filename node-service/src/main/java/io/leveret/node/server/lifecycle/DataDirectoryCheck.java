@@ -37,30 +37,31 @@ import org.slf4j.LoggerFactory;
  * aside, and joins it.
  *
  * <p>To wait here costs nothing, because the node could not serve without these peers. One thread, which it blocks, but any
- * may call {@link #calledBy} and {@link #opinionOf}.
+ * may call {@link #onPeerContact} and {@link #startupReportFor}.
  */
 public final class DataDirectoryCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryCheck.class);
 
     private static final long ROUND_MILLIS = 200;
     /** Once enough peers have answered, a machine that is off delays the start by this. */
-    private static final long STRAGGLERS_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long STRAGGLER_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final NodeConfig config;
-    private final ClusterJoin entry;
-    private final DataDirectoryReset folder;
+    private final ClusterJoin clusterJoin;
+    private final DataDirectoryReset directoryReset;
     private final NodeClock clock;
     /** Members that have called, because the roster may lack them or have their former address. */
-    private final Map<NodeName, String> callers = new ConcurrentHashMap<>();
+    private final Map<NodeName, String> callerAddresses = new ConcurrentHashMap<>();
 
-    private final Set<NodeName> strangers = ConcurrentHashMap.newKeySet();
+    private final Set<NodeName> reportedForeignNodes = ConcurrentHashMap.newKeySet();
     /** Release 0.3.0 calls without its address, which the roster may lack, so the start does not wait for its answer. */
     private volatile boolean isCalledByOlderRelease;
 
-    public DataDirectoryCheck(NodeConfig config, ClusterJoin entry, DataDirectoryReset folder, NodeClock clock) {
+    public DataDirectoryCheck(
+            NodeConfig config, ClusterJoin clusterJoin, DataDirectoryReset directoryReset, NodeClock clock) {
         this.config = config;
-        this.entry = entry;
-        this.folder = folder;
+        this.clusterJoin = clusterJoin;
+        this.directoryReset = directoryReset;
         this.clock = clock;
     }
 
@@ -71,86 +72,91 @@ public final class DataDirectoryCheck {
      */
     public void awaitStart() throws IOException {
         while (true) {
-            Roster own = entry.stored().orElseThrow();
-            Optional<Roster> claim = entry.files().claimAgainst(own);
+            Roster localRoster = clusterJoin.storedRoster().orElseThrow();
+            Optional<Roster> claim = clusterJoin.files().claimAgainst(localRoster);
             if (claim.isPresent()) {
-                settle(own, claim.get());
-            } else if (check(own, () -> entry.files().claimAgainst(own).isPresent())) {
+                resolveClaim(localRoster, claim.get());
+            } else if (checkWithPeers(
+                    localRoster,
+                    () -> clusterJoin.files().claimAgainst(localRoster).isPresent())) {
                 return;
             }
         }
     }
 
     /** As {@link #awaitStart}, for a node that starts only to leave. Returns at the given time at the latest. */
-    public void awaitLeaving(long endNanos) throws IOException {
-        check(entry.stored().orElseThrow(), () -> clock.nanoTime() - endNanos >= 0);
+    public void awaitStartForLeave(long deadlineNanos) throws IOException {
+        checkWithPeers(clusterJoin.storedRoster().orElseThrow(), () -> clock.nanoTime() - deadlineNanos >= 0);
     }
 
-    private void settle(Roster own, Roster other) throws IOException {
-        PeerPoller inquiry = new PeerPoller(other);
-        while (entry.files().claimAgainst(own).isPresent()) {
-            inquiry.round();
-            Optional<PeerStartupReport> serving = inquiry.answers().values().stream()
-                    .filter(each -> each.state() == PeerStartupReport.State.SERVING)
+    private void resolveClaim(Roster localRoster, Roster otherRoster) throws IOException {
+        PeerPoller poller = new PeerPoller(otherRoster);
+        while (clusterJoin.files().claimAgainst(localRoster).isPresent()) {
+            poller.poll();
+            Optional<PeerStartupReport> servingPeer = poller.responses().values().stream()
+                    .filter(report -> report.state() == PeerStartupReport.State.SERVING)
                     .findAny();
-            if (serving.isEmpty()) {
-                entry.pause(List.of("a majority of " + other.names()
+            if (servingPeer.isEmpty()) {
+                clusterJoin.logAndSleep(List.of("a majority of " + otherRoster.names()
                         + ", which count this node as a member. If that cluster is permanently lost, stop_app,"
                         + " force_boot and start_app let this node continue with its own data"));
                 continue;
             }
-            if (serving.get().isMember()) {
-                folder.replace(
-                        other, StoredMetadata.NONE, "it had formed a separate cluster beside that of " + other.names());
+            if (servingPeer.get().isMember()) {
+                directoryReset.resetAndRejoin(
+                        otherRoster,
+                        StoredMetadata.NONE,
+                        "it had formed a separate cluster beside that of " + otherRoster.names());
             }
-            entry.files().removeClaim(own);
+            clusterJoin.files().removeClaim(localRoster);
         }
     }
 
     /** Returns false if it has ended early. */
-    private boolean check(Roster roster, DataDirectory.IoCallable<Boolean> isOver) throws IOException {
-        MetadataSettings settings = folder.metadata();
-        MemberState state = settings.state();
-        Path log = settings.group(state.generation());
-        int voters = roster.members().size() > 1 && state.needsAdmission() ? voters(log) : 0;
+    private boolean checkWithPeers(Roster roster, DataDirectory.IoCallable<Boolean> isCancelled) throws IOException {
+        MetadataSettings settings = directoryReset.metadataSettings();
+        MemberState state = settings.readState();
+        Path log = settings.groupDirectory(state.generation());
+        int voters = roster.members().size() > 1 && state.needsAdmission() ? voterCount(log) : 0;
         if (voters <= 1) {
             return true;
         }
-        NodeIdentity identity = NodeIdentity.last(config.data()).orElse(null);
-        ProgressMark own = identity == null
+        NodeIdentity identity = NodeIdentity.readLast(config.dataDirectory()).orElse(null);
+        ProgressMark localProgress = identity == null
                 ? ProgressMark.NONE
-                : ProgressFile.read(config.data()).ownIn(identity.boot());
-        PeerPoller inquiry = new PeerPoller(roster);
-        Long enoughSince = null;
-        while (!isOver.run()) {
-            boolean isComplete = inquiry.round();
-            Map<NodeName, PeerStartupReport> answers = inquiry.answers();
-            VoteEligibility verdict = VoteEligibility.of(answers.values(), state.generation(), own, voters);
-            for (Map.Entry<NodeName, PeerStartupReport> each : answers.entrySet()) {
-                if (verdict.isObjection() && VoteEligibility.by(each.getValue(), state.generation(), own) == verdict) {
+                : ProgressFile.read(config.dataDirectory()).localMarkForBoot(identity.boot());
+        PeerPoller poller = new PeerPoller(roster);
+        Long quorumReachedAt = null;
+        while (!isCancelled.run()) {
+            boolean isComplete = poller.poll();
+            Map<NodeName, PeerStartupReport> responses = poller.responses();
+            VoteEligibility verdict = VoteEligibility.of(responses.values(), state.generation(), localProgress, voters);
+            for (Map.Entry<NodeName, PeerStartupReport> entry : responses.entrySet()) {
+                if (verdict.isObjection()
+                        && VoteEligibility.fromReport(entry.getValue(), state.generation(), localProgress) == verdict) {
                     if (verdict == VoteEligibility.FORGOTTEN) {
-                        throw new NodeRemovedException(each.getKey().value());
+                        throw new NodeRemovedException(entry.getKey().value());
                     }
                     LOG.warn(
                             "{} has seen a later state of this node than its data directory holds: the directory was restored from a snapshot, or another one has served in its place. This node does not vote until it has caught up, and its messages are merged. Messages that only the newer directory had are missing: see docs/operating/recovery.md",
-                            each.getKey());
-                    entry.refuseTwin(roster);
-                    entry.files().giveUpLog(log);
+                            entry.getKey());
+                    clusterJoin.checkNoDuplicateNode(roster);
+                    clusterJoin.files().retireLog(log);
                     if (identity != null) {
-                        identity.raisedAbove(
-                                Math.max(identity.boot(), each.getValue().seen().boot()));
+                        identity.raiseBootAbove(Math.max(
+                                identity.boot(), entry.getValue().seen().boot()));
                     }
                     return true;
                 }
             }
-            if (verdict == VoteEligibility.OPEN && !isCalledByOlderRelease) {
-                entry.pause(List.of("a majority: " + Majority.of(voters) + " of " + roster.names()));
+            if (verdict == VoteEligibility.UNDECIDED && !isCalledByOlderRelease) {
+                clusterJoin.logAndSleep(List.of("a majority: " + Majority.of(voters) + " of " + roster.names()));
                 continue;
             }
-            enoughSince = enoughSince == null ? clock.nanoTime() : enoughSince;
+            quorumReachedAt = quorumReachedAt == null ? clock.nanoTime() : quorumReachedAt;
             if (verdict == VoteEligibility.ADMITTED
                     || isComplete
-                    || clock.nanoTime() - enoughSince >= STRAGGLERS_NANOS) {
+                    || clock.nanoTime() - quorumReachedAt >= STRAGGLER_TIMEOUT_NANOS) {
                 return true;
             }
         }
@@ -158,9 +164,9 @@ public final class DataDirectoryCheck {
     }
 
     /** A damaged log does not vote: the store sets it aside. Nor has a log any voters before its first entry. */
-    private static int voters(Path log) {
+    private static int voterCount(Path log) {
         try {
-            return ForceBoot.voters(log);
+            return ForceBoot.countVoters(log);
         } catch (IOException e) {
             return 0;
         }
@@ -169,83 +175,86 @@ public final class DataDirectoryCheck {
     /** Asks the members of a cluster again and again, each with one question at a time. */
     private final class PeerPoller {
         private final Roster roster;
-        private final Map<String, CompletableFuture<?>> asked = new HashMap<>();
-        private final Map<NodeName, PeerStartupReport> answers = new ConcurrentHashMap<>();
+        private final Map<String, CompletableFuture<?>> requests = new HashMap<>();
+        private final Map<NodeName, PeerStartupReport> responses = new ConcurrentHashMap<>();
 
         PeerPoller(Roster roster) {
             this.roster = roster;
         }
 
         /** Returns whether all have answered or refused in this round. */
-        boolean round() {
-            roster.members().forEach(each -> ask(each.name(), each.control()));
-            callers.forEach(this::ask);
-            return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+        boolean poll() {
+            roster.members().forEach(address -> query(address.name(), address.control()));
+            callerAddresses.forEach(this::query);
+            return CompletableFuture.allOf(requests.values().toArray(CompletableFuture[]::new))
                     .thenApply(done -> true)
                     .completeOnTimeout(false, ROUND_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
         }
 
-        private void ask(NodeName node, String control) {
-            CompletableFuture<?> last = asked.get(control);
-            if (!node.equals(config.nodeName()) && (last == null || last.isDone())) {
-                asked.put(
-                        control,
-                        entry.others()
+        private void query(NodeName node, String controlAddress) {
+            CompletableFuture<?> previousRequest = requests.get(controlAddress);
+            if (!node.equals(config.nodeName()) && (previousRequest == null || previousRequest.isDone())) {
+                requests.put(
+                        controlAddress,
+                        clusterJoin
+                                .majorityFinder()
                                 .client()
-                                .opinion(control, config.self(), roster.clusterId())
-                                .thenAccept(answer -> answer.ifPresent(each -> heard(node, each))));
+                                .fetchPeerReport(controlAddress, config.self(), roster.clusterId())
+                                .thenAccept(response -> response.ifPresent(report -> onResponse(node, report))));
             }
         }
 
-        private void heard(NodeName node, PeerStartupReport opinion) {
-            if (roster.clusterId().equals(opinion.clusterId()) && opinion.state() != PeerStartupReport.State.EMPTY) {
-                answers.put(node, opinion);
-            } else if (opinion.clusterId() != null
-                    && !roster.clusterId().equals(opinion.clusterId())
-                    && strangers.add(node)) {
+        private void onResponse(NodeName node, PeerStartupReport report) {
+            if (roster.clusterId().equals(report.clusterId()) && report.state() != PeerStartupReport.State.EMPTY) {
+                responses.put(node, report);
+            } else if (report.clusterId() != null
+                    && !roster.clusterId().equals(report.clusterId())
+                    && reportedForeignNodes.add(node)) {
                 LOG.warn("{} belongs to another cluster than this node", node);
             }
         }
 
         /** Of the nodes that have metadata of this cluster. */
-        Map<NodeName, PeerStartupReport> answers() {
-            return Map.copyOf(answers);
+        Map<NodeName, PeerStartupReport> responses() {
+            return Map.copyOf(responses);
         }
     }
 
     /**
-     * See {@code MemberControl.calledBy}.
+     * See {@code MemberControl.onPeerRequest}.
      *
      * @return whether the broker must not serve any more
      */
-    public boolean calledBy(NodeName node, String clusterId, @Nullable String control) throws IOException {
-        Roster own = entry.stored().orElse(null);
-        if (own == null) {
+    public boolean onPeerContact(NodeName node, String clusterId, @Nullable String controlAddress) throws IOException {
+        Roster localRoster = clusterJoin.storedRoster().orElse(null);
+        if (localRoster == null) {
             return false;
         }
-        if (own.clusterId().equals(clusterId)) {
-            if (control == null) {
+        if (localRoster.clusterId().equals(clusterId)) {
+            if (controlAddress == null) {
                 isCalledByOlderRelease = true;
             } else {
-                callers.put(node, control);
+                callerAddresses.put(node, controlAddress);
             }
             return false;
         }
-        if (entry.files().claimAgainst(own).isPresent()) {
+        if (clusterJoin.files().claimAgainst(localRoster).isPresent()) {
             return true;
         }
-        Optional<Roster> other = control == null || entry.files().hasLeft(clusterId)
+        Optional<Roster> otherRoster = controlAddress == null
+                        || clusterJoin.files().hasLeft(clusterId)
                 ? Optional.empty()
-                : entry.others()
+                : clusterJoin
+                        .majorityFinder()
                         .client()
-                        .ask(control)
-                        .handle((answer, failure) -> failure == null ? answer.cluster() : Optional.<Roster>empty())
+                        .discover(controlAddress)
+                        .handle((response, failure) -> failure == null ? response.cluster() : Optional.<Roster>empty())
                         .join();
-        if (other.isPresent() && entry.files().addClaim(own, other.get(), node)) {
+        if (otherRoster.isPresent() && clusterJoin.files().addClaim(localRoster, otherRoster.get(), node)) {
             return true;
         }
-        if (strangers.add(node)) {
+        if (reportedForeignNodes.add(node)) {
             LOG.error(
                     "{} counts this node as a member, but this node serves another cluster. To bring it back, run stop_app, join_cluster {} and start_app on it, which set its messages aside. Otherwise run forget_cluster_node there",
                     node,
@@ -255,33 +264,39 @@ public final class DataDirectoryCheck {
     }
 
     /** @param store null while the process has no broker */
-    public PeerStartupReport opinionOf(NodeName asking, @Nullable RatisMetadataStore store) throws IOException {
-        Roster own = entry.stored().orElse(null);
-        MemberState stored = own == null ? null : folder.metadata().state();
-        if (own == null || stored == null || !stored.hasLog()) {
+    public PeerStartupReport startupReportFor(NodeName requester, @Nullable RatisMetadataStore store)
+            throws IOException {
+        Roster localRoster = clusterJoin.storedRoster().orElse(null);
+        MemberState storedState =
+                localRoster == null ? null : directoryReset.metadataSettings().readState();
+        if (localRoster == null || storedState == null || !storedState.hasLog()) {
             return new PeerStartupReport(
-                    own == null ? null : own.clusterId(),
+                    localRoster == null ? null : localRoster.clusterId(),
                     0,
                     PeerStartupReport.State.EMPTY,
                     ProgressMark.NONE,
                     false,
                     false);
         }
-        int generation = stored.generation();
-        ProgressMark seen = ProgressFile.read(config.data()).peers().getOrDefault(asking, ProgressMark.NONE);
+        int generation = storedState.generation();
+        ProgressMark seenProgress =
+                ProgressFile.read(config.dataDirectory()).peerMarks().getOrDefault(requester, ProgressMark.NONE);
         if (store == null || !store.hasMajority() || store.raftLeader() == null) {
             PeerStartupReport.State state =
                     store == null ? PeerStartupReport.State.STOPPED : PeerStartupReport.State.WAITING;
-            return new PeerStartupReport(own.clusterId(), generation, state, seen, false, false);
+            return new PeerStartupReport(localRoster.clusterId(), generation, state, seenProgress, false, false);
         }
-        ClusterNode recorded = store.cluster().node(asking);
-        boolean isVoter = store.voters().contains(asking);
+        ClusterNode recordedNode = store.cluster().node(requester);
+        boolean isVoter = store.voters().contains(requester);
         return new PeerStartupReport(
-                own.clusterId(),
+                localRoster.clusterId(),
                 generation,
                 PeerStartupReport.State.SERVING,
-                recorded == null ? seen : Collections.max(List.of(seen, new ProgressMark(recorded.boot(), 0))),
-                store.cluster().isMember(asking) || store.cluster().addresses().isEmpty(),
+                recordedNode == null
+                        ? seenProgress
+                        : Collections.max(List.of(seenProgress, new ProgressMark(recordedNode.boot(), 0))),
+                store.cluster().isMember(requester)
+                        || store.cluster().addresses().isEmpty(),
                 isVoter);
     }
 }

@@ -39,110 +39,129 @@ public final class DataDirectoryReset {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryReset.class);
 
     private final NodeConfig config;
-    private final DataDirectory data;
-    private final ClusterJoin entry;
+    private final DataDirectory dataDirectory;
+    private final ClusterJoin clusterJoin;
     private final SetAsideStore setAside;
-    private final FaultHandler faults;
+    private final FaultHandler faultHandler;
     private final String version;
     private final NodeClock clock = new SystemClock();
 
     public DataDirectoryReset(
-            NodeConfig config, ClusterJoin entry, SetAsideStore setAside, FaultHandler faults, String version) {
+            NodeConfig config,
+            ClusterJoin clusterJoin,
+            SetAsideStore setAside,
+            FaultHandler faultHandler,
+            String version) {
         this.version = version;
         this.config = config;
-        this.data = new DataDirectory(config.data(), null);
-        this.entry = entry;
+        this.dataDirectory = new DataDirectory(config.dataDirectory(), null);
+        this.clusterJoin = clusterJoin;
         this.setAside = setAside;
-        this.faults = faults;
+        this.faultHandler = faultHandler;
     }
 
-    public MetadataSettings metadata() throws IOException {
-        return ComponentSettings.of(config, config.data(), version, null).metadata(config.data());
+    public MetadataSettings metadataSettings() throws IOException {
+        return ComponentSettings.of(config, config.dataDirectory(), version, null)
+                .metadata(config.dataDirectory());
     }
 
     /** What the metadata in the folder says. */
-    public StoredMetadata stored() throws IOException {
-        return entry.stored().isEmpty() ? StoredMetadata.NONE : StoredMetadata.readWithEarlier(metadata());
+    public StoredMetadata readStoredMetadata() throws IOException {
+        return clusterJoin.storedRoster().isEmpty()
+                ? StoredMetadata.NONE
+                : StoredMetadata.readIncludingDeleted(metadataSettings());
     }
 
     /**
      * Empties the folder on an operator's command.
      *
-     * @param before what the folder said before the node left its cluster
+     * @param previousMetadata what the folder said before the node left its cluster
      */
-    public List<SetAsideQueue> reset(MemberControl.ResetMode how, StoredMetadata before) throws IOException {
-        List<SetAsideQueue> saved = how == MemberControl.ResetMode.SAVING
-                ? save(stored().plus(before), true, "this node was reset, and may have had the only copy")
+    public List<SetAsideQueue> reset(MemberControl.ResetMode mode, StoredMetadata previousMetadata) throws IOException {
+        List<SetAsideQueue> setAsideQueues = mode == MemberControl.ResetMode.SAVING
+                ? setAsideReplicas(
+                        readStoredMetadata().plus(previousMetadata),
+                        true,
+                        "this node was reset, and may have had the only copy")
                 : List.of();
-        entry.leave();
-        data.reset(new SecureRandomness(), clock);
-        return saved;
+        clusterJoin.leave();
+        dataDirectory.reset(new SecureRandomness(), clock);
+        return setAsideQueues;
     }
 
     /**
      * Sets everything aside, and makes the next start join a cluster as an empty node.
      *
-     * @param known tells names of queues that the stored metadata may have lost
+     * @param knownMetadata tells names of queues that the stored metadata may have lost
      */
-    void replace(Roster cluster, StoredMetadata known, String reason) throws IOException {
-        StoredMetadata own = known.image().isFormed() ? known.plus(stored()) : stored().plus(known);
-        save(own, false, reason);
-        long boot = NodeIdentity.last(data.path()).map(NodeIdentity::boot).orElse(0L);
+    void resetAndRejoin(Roster cluster, StoredMetadata knownMetadata, String reason) throws IOException {
+        StoredMetadata localMetadata = knownMetadata.image().isFormed()
+                ? knownMetadata.plus(readStoredMetadata())
+                : readStoredMetadata().plus(knownMetadata);
+        setAsideReplicas(localMetadata, false, reason);
+        long boot = NodeIdentity.readLast(dataDirectory.path())
+                .map(NodeIdentity::boot)
+                .orElse(0L);
         Path definitions = setAside.addFile(
                 "definitions-" + boot + ".json",
-                DefinitionsExport.file(own.image().definitions(), version));
+                DefinitionsExport.toJson(localMetadata.image().definitions(), version));
         LOG.warn(
                 "this node joins as an empty member, because {}. Its former definitions are in {}",
                 reason,
                 definitions);
-        data.reset(new SecureRandomness(), clock);
-        entry.enter(cluster, true);
+        dataDirectory.reset(new SecureRandomness(), clock);
+        clusterJoin.enter(cluster, true);
     }
 
-    private List<SetAsideQueue> save(StoredMetadata own, boolean isOrdered, String reason) throws IOException {
-        if (!data.hasJournal()) {
+    private List<SetAsideQueue> setAsideReplicas(
+            StoredMetadata localMetadata, boolean isRequestedByOperator, String reason) throws IOException {
+        if (!dataDirectory.hasJournal()) {
             return List.of();
         }
-        UUID storeId = NodeIdentity.last(data.path()).map(NodeIdentity::storeId).orElse(new UUID(0, 0));
-        ReplicaRetentionPolicy retention = new ReplicaRetentionPolicy(own.image(), config.nodeName(), storeId);
-        List<SetAsideQueue> saved = new ArrayList<>();
-        try (DiskStallDetector deadline = new DiskStallDetector(config.diskDeadline(), clock);
-                FileJournal journal = data.openJournal(clock, faults, deadline)) {
+        UUID storeId = NodeIdentity.readLast(dataDirectory.path())
+                .map(NodeIdentity::storeId)
+                .orElse(new UUID(0, 0));
+        ReplicaRetentionPolicy retention =
+                new ReplicaRetentionPolicy(localMetadata.image(), config.nodeName(), storeId);
+        List<SetAsideQueue> setAsideQueues = new ArrayList<>();
+        try (DiskStallDetector stallDetector = new DiskStallDetector(config.diskDeadline(), clock);
+                FileJournal journal = dataDirectory.openJournal(clock, faultHandler, stallDetector)) {
             StoredReplicas replicas = new StoredReplicas(journal);
-            for (ReplicaRetentionPolicy.StoredReplica each : replicas.list(own)) {
-                if (retention.atReset(each, isOrdered) == ReplicaRetentionPolicy.Verdict.SET_ASIDE) {
-                    saved.add(replicas.copyTo(setAside, each, storeId, own, reason));
+            for (ReplicaRetentionPolicy.StoredReplica replica : replicas.list(localMetadata)) {
+                if (retention.verdictAtReset(replica, isRequestedByOperator)
+                        == ReplicaRetentionPolicy.Verdict.SET_ASIDE) {
+                    setAsideQueues.add(replicas.copyTo(setAside, replica, storeId, localMetadata, reason));
                 }
             }
         } catch (UncheckedIOException e) {
             throw new IOException("cannot read the journal, so this node keeps its data: " + Causes.describe(e), e);
         }
-        return saved;
+        return setAsideQueues;
     }
 
     /**
      * Prepares the next start of a broker that must start again.
      *
-     * @param known see {@link #replace}
-     * @param held the number of messages in each stream of the journal
+     * @param knownMetadata see {@link #resetAndRejoin}
+     * @param messageCounts the number of messages in each stream of the journal
      */
-    public void prepareAfter(RestartReason restartReason, StoredMetadata known, Map<Long, Long> held)
+    public void prepareRestart(RestartReason restartReason, StoredMetadata knownMetadata, Map<Long, Long> messageCounts)
             throws IOException {
         MajorityReport survivor = restartReason.survivor();
 
         if (restartReason.isOutvoted()) {
-            replace(entry.stored().orElseThrow(), known, restartReason.why());
+            resetAndRejoin(clusterJoin.storedRoster().orElseThrow(), knownMetadata, restartReason.description());
         } else if (survivor == null) {
             return;
-        } else if (survivor.storeId() == null && stored().image().node(config.nodeName()) != null) {
+        } else if (survivor.storeId() == null && readStoredMetadata().image().node(config.nodeName()) != null) {
             throw new NodeRemovedException(survivor.node());
-        } else if (data.files().hasOtherHistory(survivor)) {
-            replace(
-                    entry.stored().orElseThrow(),
-                    known,
+        } else if (dataDirectory.files().hasDivergedFrom(survivor)) {
+            resetAndRejoin(
+                    clusterJoin.storedRoster().orElseThrow(),
+                    knownMetadata,
                     "it and " + survivor.node() + " were force-booted separately, and have diverged");
         } else {
-            ForceBoot.returnTo(survivor, metadata(), held);
+            ForceBoot.prepareRejoin(survivor, metadataSettings(), messageCounts);
         }
     }
 }

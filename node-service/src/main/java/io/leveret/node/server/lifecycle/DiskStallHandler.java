@@ -31,16 +31,16 @@ public final class DiskStallHandler implements DiskStallDetector.Listener {
     }
 
     @Override
-    public void diskHangs(boolean isHanging) {
-        boolean isSuspendedNow = isHanging && store.isDispensable();
-        if (isSuspendedNow == isSuspended) {
+    public void onStallChanged(boolean isStalled) {
+        boolean shouldSuspend = isStalled && store.hasMajorityWithoutSelf();
+        if (shouldSuspend == isSuspended) {
             return;
         }
-        isSuspended = isSuspendedNow;
-        store.suspend(isSuspendedNow);
-        alarms.nodeIsSuspended(isSuspendedNow);
+        isSuspended = shouldSuspend;
+        store.suspend(shouldSuspend);
+        alarms.setSuspended(shouldSuspend);
         LOG.warn(
-                isSuspendedNow
+                shouldSuspend
                         ? "this node is suspended until its disk responds; its queues fail over to other nodes"
                         : "the disk responds again, so this node returns to the cluster");
     }

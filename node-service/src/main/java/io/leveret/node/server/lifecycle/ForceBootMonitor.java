@@ -48,18 +48,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBootMonitor.class);
-    private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
     /** In looks. The first question loads an HTTP client, which must not slow down the failover. */
-    private static final int ABSENT_ASKED_AFTER = 2;
+    private static final int CHECKS_BEFORE_CONTACTING_ABSENT = 2;
 
     private final RatisMetadataStore store;
-    private final RecoveredMessageCounts found;
-    private final Roster atStart;
+    private final RecoveredMessageCounts recoveredCounts;
+    private final Roster initialRoster;
 
     private final MetadataSettings settings;
-    private final MajorityFinder others;
+    private final MajorityFinder majorityFinder;
     private final CompletableFuture<RestartReason> leftBehind = new CompletableFuture<>();
-    private volatile CompletableFuture<List<MajorityReport>> asked = CompletableFuture.completedFuture(List.of());
+    private volatile CompletableFuture<List<MajorityReport>> pendingQuery =
+            CompletableFuture.completedFuture(List.of());
     private volatile @Nullable Worker worker;
     /** Null until the node is up. */
     private volatile @Nullable ForceBootReport report;
@@ -67,39 +68,39 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     /** Whether this node has looked for a survivor since it got its majority. */
     private volatile boolean isSettled;
 
-    private boolean isFirstLook = true;
+    private boolean isFirstCheck = true;
     private boolean hadTwoVoters;
-    private long looksWithAbsent;
+    private long checksWithAbsentMembers;
     private String lastProblem = "";
 
     public ForceBootMonitor(
             RatisMetadataStore store,
-            RecoveredMessageCounts found,
-            Roster atStart,
+            RecoveredMessageCounts recoveredCounts,
+            Roster initialRoster,
             MetadataSettings settings,
-            MajorityFinder others) {
+            MajorityFinder majorityFinder) {
         this.store = store;
-        this.found = found;
-        this.atStart = atStart;
+        this.recoveredCounts = recoveredCounts;
+        this.initialRoster = initialRoster;
 
         this.settings = settings;
-        this.others = others;
+        this.majorityFinder = majorityFinder;
     }
 
-    public void start(FaultHandler faults) {
-        worker = Worker.start("force-boot", this::step, faults);
+    public void start(FaultHandler faultHandler) {
+        worker = Worker.start("force-boot", this::step, faultHandler);
         store.addMajorityListener(this);
     }
 
     @Override
-    public void majorityLost() {
+    public void onMajorityLost() {
         isSettled = false;
     }
 
     @Override
-    public void majorityBack() {
+    public void onMajorityRegained() {
         isSettled = false;
-        Objects.requireNonNull(worker).ring();
+        Objects.requireNonNull(worker).wakeUp();
     }
 
     /** Completes when the broker must be closed and started again. */
@@ -108,36 +109,37 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     }
 
     /** The answer to the question of a {@link MajorityFinder}. */
-    public MajorityReport standing(NodeName asking) throws IOException {
+    public MajorityReport majorityReportFor(NodeName requester) throws IOException {
         if (!store.hasMajority() || store.raftLeader() == null) {
             throw new IOException("this node has no majority");
         }
         ClusterImage image = store.cluster();
-        ClusterNode known = image.node(asking);
+        ClusterNode requesterNode = image.node(requester);
         return new MajorityReport(
                 store.localNode().value(),
-                atStart.clusterId(),
+                initialRoster.clusterId(),
                 image.generation(),
                 isSettled,
                 store.voters().stream().map(NodeName::value).toList(),
-                known == null ? null : known.storeId(),
-                known == null ? 0 : known.boot(),
-                ReplicaRef.on(asking, image),
-                ForceBoot.formerCopies(settings.folder(), asking));
+                requesterNode == null ? null : requesterNode.storeId(),
+                requesterNode == null ? 0 : requesterNode.boot(),
+                ReplicaRef.allOnNode(requester, image),
+                ForceBoot.formerReplicas(settings.folder(), requester));
     }
 
     /** Starts the replicas of a node that has caught up. On the thread of the start. */
-    public void bringUp(ClusterLeave.StartupStep sortOut, ClusterLeave.StartupStep nodeUp, CompletableFuture<?> aborted)
+    public void startReplicas(
+            ClusterLeave.StartupStep reconcileReplicas, ClusterLeave.StartupStep nodeUp, CompletableFuture<?> aborted)
             throws IOException, InterruptedException, ExecutionException {
-        if (!settle()) {
+        if (!confirmNotLeftBehind()) {
             throw new ExecutionException(
                     "another node went on without this one after force_boot. Start that node first", null);
         }
-        refuseSplit();
-        sortOut.run();
-        settings.files().caughtUp();
-        new ForcedStart(store, settings, aborted).run(nodeUp, found);
-        settings.files().recorded(store.boot());
+        checkNotSplit();
+        reconcileReplicas.run();
+        settings.files().onCaughtUp();
+        new ForcedStart(store, settings, aborted).run(nodeUp, recoveredCounts);
+        settings.files().onBootRecorded(store.boot());
         report = ForceBootReport.read(settings.folder());
     }
 
@@ -146,18 +148,18 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
             ForceBootReport current = report;
             if (!store.hasMajority()) {
                 // Most starts have their majority before the second look.
-                if (!isFirstLook) {
-                    lookForSurvivor();
+                if (!isFirstCheck) {
+                    findSurvivor();
                 }
-            } else if (current != null && (isSettled || settle())) {
-                warnOfTwoVoters();
-                askAbsentMembers();
-                followMerges(current);
+            } else if (current != null && (isSettled || confirmNotLeftBehind())) {
+                warnIfTwoVoters();
+                contactAbsentMembers();
+                updateMergeReport(current);
                 if (store.cluster().generation() > 0
                         && store.cluster().nodes().values().stream().allMatch(ClusterNode::isLive)) {
-                    ForceBoot.allReturned(settings.folder());
+                    ForceBoot.deleteSavedImages(settings.folder());
                 }
-                refuseSplit();
+                checkNotSplit();
             }
             lastProblem = "";
         } catch (IOException e) {
@@ -166,45 +168,46 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
                 LOG.error("{}", lastProblem);
             }
         }
-        isFirstLook = false;
-        return LOOK_NANOS;
+        isFirstCheck = false;
+        return CHECK_INTERVAL_NANOS;
     }
 
-    private List<MajorityReport> ask(Set<NodeName> except, Predicate<MajorityReport> isEnough) {
-        List<MemberAddress> members = new ArrayList<>(atStart.members());
+    private List<MajorityReport> queryPeers(Set<NodeName> excluded, Predicate<MajorityReport> isSufficient) {
+        List<MemberAddress> members = new ArrayList<>(initialRoster.members());
         if (report != null) {
             members.addAll(store.cluster().addresses().values());
         }
-        CompletableFuture<List<MajorityReport>> answers =
-                others.ask(new Roster(atStart.clusterId(), members), except, isEnough);
-        asked = answers;
-        return answers.join();
+        CompletableFuture<List<MajorityReport>> responses =
+                majorityFinder.query(new Roster(initialRoster.clusterId(), members), excluded, isSufficient);
+        pendingQuery = responses;
+        return responses.join();
     }
 
     /** Returns false if this node is left behind although it has a majority. A majority of two voters lacks nobody. */
-    private boolean settle() throws IOException {
+    private boolean confirmNotLeftBehind() throws IOException {
         if (store.voters().size() > 2) {
-            lookForSurvivor();
+            findSurvivor();
         }
-        boolean isStaying = !leftBehind.isDone();
-        isSettled = isStaying;
-        return isStaying;
+        boolean isCurrent = !leftBehind.isDone();
+        isSettled = isCurrent;
+        return isCurrent;
     }
 
     /** A node stays with its own generation while a settled node of that serves. Of the others, the survivor knows most. */
-    private void lookForSurvivor() throws IOException {
-        MemberState state = settings.state();
-        if (!state.hasLog() || state.forced() != null) {
+    private void findSurvivor() throws IOException {
+        MemberState state = settings.readState();
+        if (!state.hasLog() || state.forcedBootRemovals() != null) {
             return;
         }
-        int own = state.generation();
-        Predicate<MajorityReport> isOwnSide = each -> each.generation() == own && each.isSettled();
-        List<MajorityReport> serving = ask(Set.of(), isOwnSide);
-        if (serving.stream().noneMatch(isOwnSide)) {
-            serving.stream()
-                    .filter(each -> each.generation() > own)
+        int localGeneration = state.generation();
+        Predicate<MajorityReport> isSettledInSameGeneration =
+                report -> report.generation() == localGeneration && report.isSettled();
+        List<MajorityReport> servingPeers = queryPeers(Set.of(), isSettledInSameGeneration);
+        if (servingPeers.stream().noneMatch(isSettledInSameGeneration)) {
+            servingPeers.stream()
+                    .filter(report -> report.generation() > localGeneration)
                     .max(Comparator.comparingInt(MajorityReport::generation)
-                            .thenComparingInt(each -> each.formerCopies().size()))
+                            .thenComparingInt(report -> report.formerCopies().size()))
                     // A node that was up learns it again at its next start, when it has counted its messages anew.
                     .ifPresent(survivor -> leftBehind.complete(new RestartReason(
                             survivor.node() + " went on without this node after force_boot",
@@ -213,11 +216,11 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         }
     }
 
-    private void refuseSplit() throws IOException {
+    private void checkNotSplit() throws IOException {
         if (store.cluster().generation() == 0) {
             return;
         }
-        for (MajorityReport each : ask(store.voters(), answer -> false)) {
+        for (MajorityReport each : queryPeers(store.voters(), response -> false)) {
             if (each.generation() < store.cluster().generation() && !each.isSettled() && report != null) {
                 continue; // it is about to find this node, and to return
             }
@@ -230,40 +233,40 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         }
     }
 
-    private void warnOfTwoVoters() {
+    private void warnIfTwoVoters() {
         // A third member that returns as a learner has no vote for a moment.
-        boolean hasTwo =
+        boolean hasTwoVoters =
                 store.voters().size() == 2 && store.cluster().addresses().size() <= 2;
-        if (hasTwo && !hadTwoVoters) {
+        if (hasTwoVoters && !hadTwoVoters) {
             LOG.warn(
                     "this cluster has two nodes, so it stops when either does. Add a witness: see docs/operating/clustering.md");
         }
-        hadTwoVoters = hasTwo;
+        hadTwoVoters = hasTwoVoters;
     }
 
     /** A node that lost its disk, and whose settings name no other node, founds a cluster of its own. The question tells it of this one. */
-    private void askAbsentMembers() {
+    private void contactAbsentMembers() {
         ClusterImage image = store.cluster();
         List<MemberAddress> absent = image.addresses().values().stream()
-                .filter(each -> !image.isLive(each.name()))
+                .filter(address -> !image.isLive(address.name()))
                 .toList();
-        looksWithAbsent = absent.isEmpty() ? 0 : looksWithAbsent + 1;
-        if (looksWithAbsent >= ABSENT_ASKED_AFTER) {
-            others.ask(new Roster(atStart.clusterId(), absent), Set.of(), answer -> false);
+        checksWithAbsentMembers = absent.isEmpty() ? 0 : checksWithAbsentMembers + 1;
+        if (checksWithAbsentMembers >= CHECKS_BEFORE_CONTACTING_ABSENT) {
+            majorityFinder.query(new Roster(initialRoster.clusterId(), absent), Set.of(), response -> false);
         }
     }
 
-    private void followMerges(ForceBootReport current) throws IOException {
-        if (!current.isOpen()) {
+    private void updateMergeReport(ForceBootReport current) throws IOException {
+        if (!current.hasPendingMerges()) {
             return;
         }
         List<Line> lines = new ArrayList<>();
-        for (Line each : current.lines()) {
-            Line now = each.fate() == QueueOutcome.MERGING ? progress(each) : each;
-            if (!now.equals(each)) {
-                LOG.warn("after force_boot: {}", now);
+        for (Line line : current.lines()) {
+            Line updated = line.outcome() == QueueOutcome.MERGING ? withMergeProgress(line) : line;
+            if (!updated.equals(line)) {
+                LOG.warn("after force_boot: {}", updated);
             }
-            lines.add(now);
+            lines.add(updated);
         }
         if (!lines.equals(current.lines())) {
             ForceBootReport next = new ForceBootReport(List.copyOf(lines));
@@ -272,27 +275,27 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         }
     }
 
-    private Line progress(Line line) {
-        ReplicaRef copy = line.queue();
-        QueuePlacement queue = store.cluster().placement(copy.incarnation());
-        OptionalLong merged = found.merged(copy.replica());
+    private Line withMergeProgress(Line line) {
+        ReplicaRef replicaRef = line.queue();
+        QueuePlacement queue = store.cluster().placement(replicaRef.incarnation());
+        OptionalLong merged = recoveredCounts.mergedCount(replicaRef.replica());
         if (merged.isPresent()) {
-            return new Line(copy, QueueOutcome.MERGED, line.held(), merged.getAsLong());
+            return new Line(replicaRef, QueueOutcome.MERGED, line.storedMessages(), merged.getAsLong());
         }
-        if (queue == null || !ReplicaRef.of(queue, store.localNode()).equals(copy)) {
-            return new Line(copy, QueueOutcome.ABANDONED, line.held(), 0);
+        if (queue == null || !ReplicaRef.of(queue, store.localNode()).equals(replicaRef)) {
+            return new Line(replicaRef, QueueOutcome.ABANDONED, line.storedMessages(), 0);
         }
         return queue.isLedBy(store.localNode())
-                ? new Line(copy, QueueOutcome.RESTORED, line.held(), line.held())
+                ? new Line(replicaRef, QueueOutcome.RESTORED, line.storedMessages(), line.storedMessages())
                 : line;
     }
 
     @Override
     public void close() {
-        asked.complete(List.of());
-        Worker running = worker;
-        if (running != null) {
-            running.close();
+        pendingQuery.complete(List.of());
+        Worker currentWorker = worker;
+        if (currentWorker != null) {
+            currentWorker.close();
         }
     }
 }

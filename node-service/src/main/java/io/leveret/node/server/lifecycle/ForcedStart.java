@@ -50,50 +50,51 @@ final class ForcedStart {
      *
      * @param nodeUp returns when the metadata has this node as up
      */
-    void run(ClusterLeave.StartupStep nodeUp, RecoveredMessageCounts found)
+    void run(ClusterLeave.StartupStep nodeUp, RecoveredMessageCounts recoveredCounts)
             throws IOException, InterruptedException, ExecutionException {
-        List<NodeName> forgotten = settings.state().forced();
-        if (forgotten == null) {
+        List<NodeName> nodesToForget = settings.readState().forcedBootRemovals();
+        if (nodesToForget == null) {
             nodeUp.run();
             return;
         }
-        ClusterImage before = ForceBoot.begin(settings.folder(), store.cluster());
-        for (ClusterNode each : store.cluster().nodes().values()) {
-            if (each.isLive() && !store.voters().contains(each.name())) {
-                propose(new ClusterCommand.NodeDown(each.name(), each.boot()));
+        ClusterImage previousImage = ForceBoot.saveInitialImage(settings.folder(), store.cluster());
+        for (ClusterNode node : store.cluster().nodes().values()) {
+            if (node.isLive() && !store.voters().contains(node.name())) {
+                propose(new ClusterCommand.NodeDown(node.name(), node.boot()));
             }
         }
         nodeUp.run();
-        for (QueuePlacement each : store.cluster().placements().values()) {
-            if (each.leader() == null && each.replica(store.localNode()) != null) {
-                propose(new ClusterCommand.ForceLeader(each.incarnation()));
+        for (QueuePlacement placement : store.cluster().placements().values()) {
+            if (placement.leader() == null && placement.replica(store.localNode()) != null) {
+                propose(new ClusterCommand.ForceLeader(placement.incarnation()));
             }
         }
-        for (NodeName each : forgotten) {
-            LOG.warn("forgetting node {}", each);
-            propose(new ClusterCommand.ForgetNode(each));
+        for (NodeName node : nodesToForget) {
+            LOG.warn("forgetting node {}", node);
+            propose(new ClusterCommand.ForgetNode(node));
         }
-        Map<Long, Long> held = found.held();
-        List<Line> lines = before.placements().values().stream()
-                .map(each -> line(each, held))
+        Map<Long, Long> messageCounts = recoveredCounts.recoveredCounts();
+        List<Line> lines = previousImage.placements().values().stream()
+                .map(placement -> reportLine(placement, messageCounts))
                 .toList();
-        lines.forEach(each -> LOG.warn("after force_boot: {}", each));
+        lines.forEach(line -> LOG.warn("after force_boot: {}", line));
         new ForceBootReport(lines).write(settings.folder());
-        settings.files().endForcedStart();
+        settings.files().finishForcedBoot();
     }
 
-    private Line line(QueuePlacement before, Map<Long, Long> held) {
+    private Line reportLine(QueuePlacement previousPlacement, Map<Long, Long> messageCounts) {
         NodeName self = store.localNode();
-        ReplicaRef copy = ReplicaRef.of(before, self);
-        if (store.cluster().placement(before.incarnation()) == null) {
-            return new Line(copy, QueueOutcome.DELETED, 0, 0);
+        ReplicaRef replicaRef = ReplicaRef.of(previousPlacement, self);
+        if (store.cluster().placement(previousPlacement.incarnation()) == null) {
+            return new Line(replicaRef, QueueOutcome.DELETED, 0, 0);
         }
-        if (before.replica(self) == null) {
-            return new Line(copy, QueueOutcome.UNAVAILABLE, 0, 0);
+        if (previousPlacement.replica(self) == null) {
+            return new Line(replicaRef, QueueOutcome.UNAVAILABLE, 0, 0);
         }
-        long messages = held.getOrDefault(copy.replica(), 0L);
-        boolean isWhole = before.holders().contains(self) && before.abandoned().isEmpty();
-        return new Line(copy, isWhole ? QueueOutcome.CONTINUED : QueueOutcome.INCOMPLETE, messages, messages);
+        long messages = messageCounts.getOrDefault(replicaRef.replica(), 0L);
+        boolean isComplete = previousPlacement.holders().contains(self)
+                && previousPlacement.abandoned().isEmpty();
+        return new Line(replicaRef, isComplete ? QueueOutcome.CONTINUED : QueueOutcome.INCOMPLETE, messages, messages);
     }
 
     private void propose(ClusterCommand command) throws InterruptedException, ExecutionException {

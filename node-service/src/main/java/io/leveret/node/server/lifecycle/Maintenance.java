@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Maintenance implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
-    private static final String REASON = "Node was put into maintenance mode";
+    private static final String CLOSE_REASON = "Node was put into maintenance mode";
     /** The other nodes must take each client that leaves, with its handshake and its declarations. */
-    private static final int CLOSED_PER_TICK = 20;
+    private static final int MAX_CLOSES_PER_TICK = 20;
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -40,11 +40,11 @@ public final class Maintenance implements MetadataListener {
     private final ClusterPlanner planner;
     private final SerialExecutor executor;
     /** Connections that were told to close. A client that does not answer must not hold up the others. */
-    private final Set<String> told = new HashSet<>();
+    private final Set<String> closingConnections = new HashSet<>();
 
-    private List<QueueName> ledBefore = List.of();
+    private List<QueueName> previouslyLedQueues = List.of();
     /** Null unless the node is draining. */
-    private @Nullable Cancellable tick;
+    private @Nullable Cancellable closeTimer;
 
     public Maintenance(
             MetadataStore store, ConnectionRegistry connections, ClusterPlanner planner, SerialExecutor executor) {
@@ -57,54 +57,54 @@ public final class Maintenance implements MetadataListener {
     /** Ends the maintenance of the former run, because scripts for RabbitMQ count on a restart to do that. */
     public CompletionStage<?> start() {
         store.addListener(this);
-        return endFormer();
+        return clearPreviousDrain();
     }
 
-    private CompletionStage<Boolean> endFormer() {
+    private CompletionStage<Boolean> clearPreviousDrain() {
         if (!store.cluster().isDraining(store.localNode())) {
             return CompletableFuture.completedFuture(true);
         }
         return store.propose(new ClusterCommand.SetDraining(store.localNode(), false))
                 .handle((outcome, failure) -> true)
-                .thenComposeAsync(answered -> endFormer(), task -> executor.schedule(task, TICK_NANOS));
+                .thenComposeAsync(ignored -> clearPreviousDrain(), task -> executor.schedule(task, TICK_NANOS));
     }
 
     @Override
-    public void changed(ClusterDelta delta, ClusterImage image) {
+    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         if (delta.isReload() || !delta.nodes().isEmpty()) {
-            connections.refuseForMaintenance(image.isDraining(store.localNode()) ? REASON : null);
-            executor.execute(() -> follow(image));
+            connections.refuseForMaintenance(image.isDraining(store.localNode()) ? CLOSE_REASON : null);
+            executor.execute(() -> applyDrainState(image));
         }
     }
 
-    private void follow(ClusterImage image) {
+    private void applyDrainState(ClusterImage image) {
         boolean isDraining = image.isDraining(store.localNode());
-        if (isDraining && tick == null) {
-            ledBefore = image.placements().values().stream()
-                    .filter(each -> each.isLedBy(store.localNode()))
+        if (isDraining && closeTimer == null) {
+            previouslyLedQueues = image.placements().values().stream()
+                    .filter(placement -> placement.isLedBy(store.localNode()))
                     .map(QueuePlacement::queue)
                     .toList();
             LOG.info(
                     "maintenance mode: draining {} queue leaders and {} connections",
-                    ledBefore.size(),
+                    previouslyLedQueues.size(),
                     connections.size());
-            closeSome();
-        } else if (!isDraining && tick != null) {
+            closeNextBatch();
+        } else if (!isDraining && closeTimer != null) {
             LOG.info("this node is revived, and accepts clients");
-            tick.cancel();
-            tick = null;
-            told.clear();
-            planner.bringBack(ledBefore);
+            closeTimer.cancel();
+            closeTimer = null;
+            closingConnections.clear();
+            planner.moveLeadersBack(previouslyLedQueues);
         }
     }
 
-    private void closeSome() {
-        Set<String> next = connections.names().stream()
-                .filter(each -> !told.contains(each))
-                .limit(CLOSED_PER_TICK)
+    private void closeNextBatch() {
+        Set<String> batch = connections.connectionNames().stream()
+                .filter(each -> !closingConnections.contains(each))
+                .limit(MAX_CLOSES_PER_TICK)
                 .collect(Collectors.toSet());
-        told.addAll(next);
-        connections.closeConnections(next, REASON);
-        tick = executor.schedule(this::closeSome, TICK_NANOS);
+        closingConnections.addAll(batch);
+        connections.closeConnections(batch, CLOSE_REASON);
+        closeTimer = executor.schedule(this::closeNextBatch, TICK_NANOS);
     }
 }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class MajorityFinder {
     private static final Logger LOG = LoggerFactory.getLogger(MajorityFinder.class);
 
-    private final Set<NodeName> strangers = ConcurrentHashMap.newKeySet();
+    private final Set<NodeName> reportedForeignNodes = ConcurrentHashMap.newKeySet();
     private final NodeConfig config;
     private final NodeClock clock;
     private final Randomness randomness;
@@ -39,22 +39,25 @@ public final class MajorityFinder {
     /**
      * Asks the members, except this node and the given ones. Completes within some seconds, and never fails.
      *
-     * @param isEnough such an answer is the whole result, so that nobody waits for a machine that is off
+     * @param isSufficient such an answer is the whole result, so that nobody waits for a machine that is off
      */
-    public CompletableFuture<List<MajorityReport>> ask(
-            Roster roster, Set<NodeName> except, Predicate<MajorityReport> isEnough) {
-        List<CompletableFuture<Optional<MajorityReport>>> asked = roster.members().stream()
-                .filter(each -> !each.name().equals(config.nodeName()) && !except.contains(each.name()))
-                .map(each -> client().standing(each.control(), config.self(), roster.clusterId())
-                        .thenApply(answer -> answer.filter(report -> isOf(roster.clusterId(), report, each.name()))))
+    public CompletableFuture<List<MajorityReport>> query(
+            Roster roster, Set<NodeName> excluded, Predicate<MajorityReport> isSufficient) {
+        List<CompletableFuture<Optional<MajorityReport>>> requests = roster.members().stream()
+                .filter(address -> !address.name().equals(config.nodeName()) && !excluded.contains(address.name()))
+                .map(address -> client().fetchMajorityReport(address.control(), config.self(), roster.clusterId())
+                        .thenApply(response -> response.filter(
+                                report -> checkSameCluster(roster.clusterId(), report, address.name()))))
                 .toList();
-        CompletableFuture<List<MajorityReport>> all = CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .thenApply(done ->
-                        asked.stream().flatMap(each -> each.join().stream()).toList());
+        CompletableFuture<List<MajorityReport>> result = CompletableFuture.allOf(
+                        requests.toArray(CompletableFuture[]::new))
+                .thenApply(done -> requests.stream()
+                        .flatMap(future -> future.join().stream())
+                        .toList());
 
-        asked.forEach(each ->
-                each.thenAccept(answer -> answer.filter(isEnough).map(List::of).ifPresent(all::complete)));
-        return all;
+        requests.forEach(future -> future.thenAccept(
+                response -> response.filter(isSufficient).map(List::of).ifPresent(result::complete)));
+        return result;
     }
 
     /** A node that is alone asks nobody, and needs no HTTP client. */
@@ -65,12 +68,12 @@ public final class MajorityFinder {
         return client;
     }
 
-    private boolean isOf(String clusterId, MajorityReport answer, NodeName member) {
-        if (answer.clusterId().equals(clusterId)) {
-            strangers.remove(member);
+    private boolean checkSameCluster(String clusterId, MajorityReport response, NodeName member) {
+        if (response.clusterId().equals(clusterId)) {
+            reportedForeignNodes.remove(member);
             return true;
         }
-        if (strangers.add(member)) {
+        if (reportedForeignNodes.add(member)) {
             LOG.error(
                     "member {} serves another cluster: it was wiped or reset, and has not joined again. Its clients do not see the queues of this one. Run join_cluster on it, or use forget_cluster_node",
                     member);

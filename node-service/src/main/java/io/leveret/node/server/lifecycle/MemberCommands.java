@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 public final class MemberCommands implements MemberControl {
     private static final Logger LOG = LoggerFactory.getLogger(MemberCommands.class);
 
-    private static final Duration LEAVE_WITHIN = Duration.ofMinutes(2);
-    private static final Duration CONTACT_WITHIN = Duration.ofSeconds(30);
+    private static final Duration LEAVE_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration CONTACT_TIMEOUT = Duration.ofSeconds(30);
 
     /** The process, which owns the broker. */
     public interface Host {
@@ -45,17 +45,17 @@ public final class MemberCommands implements MemberControl {
         OpenBroker broker();
 
         /** Runs a command, and keeps the broker from starting meanwhile. Refuses unless it is stopped. */
-        <T> T whileStopped(Command<T> command);
+        <T> T runWhileStopped(Command<T> command);
 
-        /** Opens a broker for one attempt of {@link ClusterLeave}. Within {@link #whileStopped}. */
-        Optional<List<QueueName>> tryToLeave(Duration within) throws IOException, InterruptedException;
+        /** Opens a broker for one attempt of {@link ClusterLeave}. Within {@link #runWhileStopped}. */
+        Optional<List<QueueName>> tryToLeave(Duration timeout) throws IOException, InterruptedException;
     }
 
     /** The parts of a broker that answer other nodes, also while it starts. */
     public interface OpenBroker {
         RatisMetadataStore store();
 
-        ForceBootMonitor forceBoots();
+        ForceBootMonitor forceBootMonitor();
 
         /** Completes when the broker must be closed and started again. Others may complete it. A blocked start fails. */
         CompletableFuture<RestartReason> restartReason();
@@ -71,10 +71,10 @@ public final class MemberCommands implements MemberControl {
     private final String version;
     private final Host host;
     private final ProcessState state;
-    private final ClusterJoin entry;
-    private final DataDirectoryReset folder;
-    private final DataDirectoryCheck admission;
-    private final DataDirectory ownData;
+    private final ClusterJoin clusterJoin;
+    private final DataDirectoryReset directoryReset;
+    private final DataDirectoryCheck directoryCheck;
+    private final DataDirectory dataDirectory;
     private final NodeClock clock = new SystemClock();
 
     public MemberCommands(
@@ -82,47 +82,51 @@ public final class MemberCommands implements MemberControl {
             String version,
             Host host,
             ProcessState state,
-            ClusterJoin entry,
-            DataDirectoryReset folder,
-            DataDirectoryCheck admission) {
+            ClusterJoin clusterJoin,
+            DataDirectoryReset directoryReset,
+            DataDirectoryCheck directoryCheck) {
         this.config = config;
         this.version = version;
         this.host = host;
         this.state = state;
-        this.entry = entry;
-        this.folder = folder;
-        this.admission = admission;
-        this.ownData = new DataDirectory(config.data(), null);
+        this.clusterJoin = clusterJoin;
+        this.directoryReset = directoryReset;
+        this.directoryCheck = directoryCheck;
+        this.dataDirectory = new DataDirectory(config.dataDirectory(), null);
     }
 
     /** See {@code NodeControl.forceBoot}. */
     public void forceBoot() {
-        host.whileStopped(() -> {
-            Optional<Roster> own = entry.stored();
+        host.runWhileStopped(() -> {
+            Optional<Roster> localRoster = clusterJoin.storedRoster();
             // It waits only for the cluster that claims it. Its own may have other nodes, so it is not forced.
-            if (own.isEmpty() || !entry.files().rejectClaim(own.get())) {
-                force(Set.of());
+            if (localRoster.isEmpty() || !clusterJoin.files().rejectClaim(localRoster.get())) {
+                prepareForceBoot(Set.of());
             }
             return true;
         });
     }
 
-    private void force(Set<NodeName> forgotten) throws IOException {
-        Roster roster = entry.stored()
+    private void prepareForceBoot(Set<NodeName> nodesToForget) throws IOException {
+        Roster roster = clusterJoin
+                .storedRoster()
                 .orElseThrow(() -> new IOException(
                         "cannot force_boot: this node has no metadata. Run it on a node that has the cluster's data"));
-        List<MajorityReport> serving =
-                entry.others().ask(roster, Set.of(), any -> true).join();
-        if (!serving.isEmpty()) {
-            throw new IOException(serving.get(0).node() + " is still serving this cluster, so force_boot would cause a"
-                    + " split brain. Start this node with start_app");
+        List<MajorityReport> servingPeers = clusterJoin
+                .majorityFinder()
+                .query(roster, Set.of(), report -> true)
+                .join();
+        if (!servingPeers.isEmpty()) {
+            throw new IOException(
+                    servingPeers.get(0).node() + " is still serving this cluster, so force_boot would cause a"
+                            + " split brain. Start this node with start_app");
         }
-        ownData.change(() -> ForceBoot.prepare(folder.metadata(), forgotten));
+        dataDirectory.runWithLock(() -> ForceBoot.prepare(directoryReset.metadataSettings(), nodesToForget));
     }
 
     @Override
     public ClusterImage storedMetadata() {
-        return host.whileStopped(() -> ForceBoot.preview(folder.metadata()));
+        return host.runWhileStopped(() -> ForceBoot.preview(directoryReset.metadataSettings()));
     }
 
     @Override
@@ -130,29 +134,30 @@ public final class MemberCommands implements MemberControl {
         if (node.equals(config.nodeName())) {
             throw new IllegalStateException("a node cannot forget itself. Run the command on the node that remains");
         }
-        host.whileStopped(() -> {
-            force(Set.of(node));
+        host.runWhileStopped(() -> {
+            prepareForceBoot(Set.of(node));
             return true;
         });
     }
 
     @Override
-    public void rename(NodeName to) {
-        host.whileStopped(() -> {
+    public void rename(NodeName newName) {
+        host.runWhileStopped(() -> {
             if (!hasData()) {
                 throw new IOException("this node has no data. Just start it under the new name");
             }
-            ownData.change(() -> NodeRenamer.order(folder.metadata(), to));
+            dataDirectory.runWithLock(() -> NodeRenamer.requestRename(directoryReset.metadataSettings(), newName));
             return true;
         });
     }
 
     @Override
-    public void calledBy(NodeName node, String clusterId, @Nullable String control) {
-        if (config.standby() == null && unchecked(() -> admission.calledBy(node, clusterId, control))) {
-            OpenBroker running = host.broker();
-            if (running != null) {
-                running.restartReason()
+    public void onPeerRequest(NodeName node, String clusterId, @Nullable String controlAddress) {
+        if (config.standby() == null
+                && callUnchecked(() -> directoryCheck.onPeerContact(node, clusterId, controlAddress))) {
+            OpenBroker broker = host.broker();
+            if (broker != null) {
+                broker.restartReason()
                         .complete(RestartReason.of(
                                 "it serves a cluster of its own, but " + node + " counts it as a member"));
             }
@@ -160,88 +165,95 @@ public final class MemberCommands implements MemberControl {
     }
 
     @Override
-    public PeerStartupReport opinionOf(NodeName asking) {
-        OpenBroker running = host.broker();
-        return unchecked(() -> admission.opinionOf(asking, running == null ? null : running.store()));
+    public PeerStartupReport peerReport(NodeName requester) {
+        OpenBroker broker = host.broker();
+        return callUnchecked(() -> directoryCheck.startupReportFor(requester, broker == null ? null : broker.store()));
     }
 
     @Override
-    public MajorityReport standing(NodeName asking) {
-        OpenBroker running = host.broker();
-        if (running == null || state.isStarting()) {
+    public MajorityReport majorityReport(NodeName requester) {
+        OpenBroker broker = host.broker();
+        if (broker == null || state.isStarting()) {
             throw new IllegalStateException("the broker is not running");
         }
-        return unchecked(() -> running.forceBoots().standing(asking));
+        return callUnchecked(() -> broker.forceBootMonitor().majorityReportFor(requester));
     }
 
     @Override
     public ForceBootReport forceBootReport() {
-        return unchecked(() -> ForceBootReport.read(MetadataDirectory.in(config.data())));
+        return callUnchecked(() -> ForceBootReport.read(MetadataDirectory.resolve(config.dataDirectory())));
     }
 
     @Override
-    public KnownMembers known() {
-        OpenBroker running = host.broker();
-        return new MemberStatus(config, unchecked(entry::stored).orElse(null), running == null ? null : running.store())
-                .known(state.name(), version, entry.obstacle());
+    public KnownMembers knownMembers() {
+        OpenBroker broker = host.broker();
+        return new MemberStatus(
+                        config,
+                        callUnchecked(clusterJoin::storedRoster).orElse(null),
+                        broker == null ? null : broker.store())
+                .knownMembers(state.name(), version, clusterJoin.waitReason());
     }
 
     @Override
-    public List<String> features() {
-        return unchecked(new FeatureFile(config.data())::read);
+    public List<String> requiredFeatures() {
+        return callUnchecked(new FeatureFile(config.dataDirectory())::read);
     }
 
     @Override
-    public DiscoveryResponse greeting() {
-        return unchecked(entry::greeting);
+    public DiscoveryResponse discoveryResponse() {
+        return callUnchecked(clusterJoin::discoveryResponse);
     }
 
     @Override
-    public ResetResult reset(ResetMode how) {
-        return host.whileStopped(() -> {
-            boolean hasOthers = how != ResetMode.FORCED
+    public ResetResult reset(ResetMode mode) {
+        return host.runWhileStopped(() -> {
+            boolean hasOtherMembers = mode != ResetMode.FORCED
                     && hasData()
-                    && entry.stored().orElseThrow().members().size() > 1;
-            StoredMetadata before = hasOthers ? ownData.locked(folder::stored) : StoredMetadata.NONE;
-            List<QueueName> lost = hasOthers ? leave() : List.of();
-            ResetResult left = new ResetResult(lost, ownData.locked(() -> folder.reset(how, before)));
+                    && clusterJoin.storedRoster().orElseThrow().members().size() > 1;
+            StoredMetadata previousMetadata = hasOtherMembers
+                    ? dataDirectory.callWithLock(directoryReset::readStoredMetadata)
+                    : StoredMetadata.NONE;
+            List<QueueName> lostQueues = hasOtherMembers ? leave() : List.of();
+            ResetResult result = new ResetResult(
+                    lostQueues, dataDirectory.callWithLock(() -> directoryReset.reset(mode, previousMetadata)));
             LOG.info("this node was reset: it has no queues, and belongs to no cluster");
-            return left;
+            return result;
         });
     }
 
     /** @throws IOException when the node has no log, and must not be taken for empty */
     private boolean hasData() throws IOException {
-        MemberState stored = folder.metadata().state();
-        if (stored.awaitsLog()) {
+        MemberState storedState = directoryReset.metadataSettings().readState();
+        if (storedState.awaitsLog()) {
             throw new IOException("node " + config.nodeName()
                     + " keeps its data: it has messages, and still waits for the metadata of its"
                     + " cluster. Start it while the other nodes run, and try again."
                     + " 'force_reset' deletes the data, even if messages are lost");
         }
-        return stored.hasLog();
+        return storedState.hasLog();
     }
 
     private List<QueueName> leave() throws IOException, InterruptedException {
-        long end = clock.nanoTime() + LEAVE_WITHIN.toNanos();
-        state.leaving();
+        long deadlineNanos = clock.nanoTime() + LEAVE_TIMEOUT.toNanos();
+        state.markLeaving();
         try {
-            ownData.change(() -> {
-                entry.claim();
-                admission.awaitLeaving(end);
+            dataDirectory.runWithLock(() -> {
+                clusterJoin.claimDataDirectory();
+                directoryCheck.awaitStartForLeave(deadlineNanos);
             });
         } catch (NodeRemovedException e) {
             return List.of();
         } finally {
-            entry.entered();
-            state.stopped();
+            clusterJoin.clearWaitReason();
+            state.markStopped();
         }
         // The peers may have objected to the log.
         hasData();
         while (true) {
-            Optional<List<QueueName>> lost = host.tryToLeave(Duration.ofNanos(Math.max(0, end - clock.nanoTime())));
-            if (lost.isPresent()) {
-                return lost.get();
+            Optional<List<QueueName>> lostQueues =
+                    host.tryToLeave(Duration.ofNanos(Math.max(0, deadlineNanos - clock.nanoTime())));
+            if (lostQueues.isPresent()) {
+                return lostQueues.get();
             }
             LOG.warn(
                     "other nodes failed while this node was leaving, so it stays in the cluster until its queues are safe");
@@ -249,37 +261,38 @@ public final class MemberCommands implements MemberControl {
     }
 
     @Override
-    public Optional<ResetResult> join(String control, ResetMode how) {
-        return host.whileStopped(() -> {
-            Roster cluster = entry.clusterOf(control, CONTACT_WITHIN);
-            if (entry.isMemberOf(cluster)) {
+    public Optional<ResetResult> join(String controlAddress, ResetMode mode) {
+        return host.runWhileStopped(() -> {
+            Roster cluster = clusterJoin.fetchRoster(controlAddress, CONTACT_TIMEOUT);
+            if (clusterJoin.isMemberOf(cluster)) {
                 return Optional.empty();
             }
-            ResetResult left = reset(how);
-            ownData.change(() -> entry.enter(cluster, true));
-            return Optional.of(left);
+            ResetResult result = reset(mode);
+            dataDirectory.runWithLock(() -> clusterJoin.enter(cluster, true));
+            return Optional.of(result);
         });
     }
 
     @Override
-    public void updateMembers(String control) {
-        host.whileStopped(() -> {
-            Roster cluster = entry.clusterOf(control, CONTACT_WITHIN);
-            if (!entry.isMemberOf(cluster)) {
-                throw new IOException("this node is not a member of the cluster at " + control + ". Use join_cluster");
+    public void updateMembers(String controlAddress) {
+        host.runWhileStopped(() -> {
+            Roster cluster = clusterJoin.fetchRoster(controlAddress, CONTACT_TIMEOUT);
+            if (!clusterJoin.isMemberOf(cluster)) {
+                throw new IOException(
+                        "this node is not a member of the cluster at " + controlAddress + ". Use join_cluster");
             }
-            ownData.change(() -> entry.enter(cluster, false));
+            dataDirectory.runWithLock(() -> clusterJoin.enter(cluster, false));
             return true;
         });
     }
 
-    public static <T> T unchecked(Command<T> command) {
+    public static <T> T callUnchecked(Command<T> command) {
         try {
             return command.run();
         } catch (IOException e) {
             throw new IllegalStateException(e.getMessage(), e);
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             throw new IllegalStateException("this node is stopping", e);
         }
     }

@@ -28,7 +28,7 @@ public final class MemberStatus {
     private final @Nullable RatisMetadataStore store;
     private final ClusterImage image;
     private final RaftRoles roles;
-    private final Map<NodeName, String> controls = new TreeMap<>();
+    private final Map<NodeName, String> controlAddresses = new TreeMap<>();
 
     /**
      * @param roster null while the node belongs to no cluster
@@ -44,126 +44,129 @@ public final class MemberStatus {
         Iterable<MemberAddress> members = store != null && store.hasMajority()
                 ? image.addresses().values()
                 : roster == null ? config.members() : roster.members();
-        members.forEach(each -> controls.put(each.name(), each.control()));
+        members.forEach(address -> controlAddresses.put(address.name(), address.control()));
     }
 
-    /** @param obstacle why the node has not found a cluster yet */
-    public KnownMembers known(String state, String version, String obstacle) {
+    /** @param discoveryWaitReason why the node has not found a cluster yet */
+    public KnownMembers knownMembers(String state, String version, String discoveryWaitReason) {
         NodeName name = config.nodeName();
         MemberView self = new MemberView(
                 name.value(),
                 config.self().control(),
-                role(config.role()),
-                raft(name),
+                roleName(config.role()),
+                raftRoleName(name),
                 version,
                 store == null ? null : store.boot(),
                 state,
                 image.isDraining(name),
-                waitsFor(state, obstacle),
+                waitReasons(state, discoveryWaitReason),
                 null);
-        List<MemberView> others = Stream.of(controls.keySet(), roles.voters(), roles.learners())
+        List<MemberView> others = Stream.of(controlAddresses.keySet(), roles.voters(), roles.learners())
                 .flatMap(names -> names.stream())
                 .distinct()
-                .filter(each -> !each.equals(name))
-                .map(this::other)
+                .filter(node -> !node.equals(name))
+                .map(this::peerView)
                 .toList();
         return new KnownMembers(roster == null ? null : roster.clusterId(), self, others);
     }
 
-    private MemberView other(NodeName name) {
+    private MemberView peerView(NodeName name) {
         ClusterNode node = image.node(name);
         return new MemberView(
                 name.value(),
-                controls.get(name),
-                node == null ? null : role(node.role()),
-                raft(name),
+                controlAddresses.get(name),
+                node == null ? null : roleName(node.role()),
+                raftRoleName(name),
                 new FeatureFlags(image).version(name),
                 node == null ? null : node.boot(),
                 null,
                 image.isDraining(name),
-                roles.learners().contains(name) ? List.of(toCatchUp(name)) : List.of(),
+                roles.learners().contains(name) ? List.of(catchUpWaitReason(name)) : List.of(),
                 null);
     }
 
-    private static String role(NodeRole role) {
+    private static String roleName(NodeRole role) {
         return role == NodeRole.WITNESS ? "witness" : "data";
     }
 
-    private @Nullable String raft(NodeName name) {
+    private @Nullable String raftRoleName(NodeName name) {
         if (roles.voters().contains(name)) {
             return name.equals(roles.leader()) ? "leader" : "voter";
         }
         return roles.learners().contains(name) ? "learner" : null;
     }
 
-    private List<String> waitsFor(String state, String obstacle) {
+    private List<String> waitReasons(String state, String discoveryWaitReason) {
         return switch (state) {
             case "stopped" -> List.of("start_app");
             case "waiting" -> List.of("the data directory, which another process has locked");
             case "stopping" -> List.of("other nodes to take over its queues");
-            case "starting" -> List.of(toStart(obstacle));
-            case "leaving" -> List.of(toLeave());
-            case "paused" -> List.of(roles.leader() == null ? majority() : "its disk, or the newest metadata");
-            default -> config.isSafeMode() ? List.of("a restart without LEVERET_SAFE_MODE") : whileRunning();
+            case "starting" -> List.of(startupWaitReason(discoveryWaitReason));
+            case "leaving" -> List.of(leaveWaitReason());
+            case "paused" ->
+                List.of(roles.leader() == null ? majorityWaitReason() : "its disk, or the newest metadata");
+            default -> config.isSafeMode() ? List.of("a restart without LEVERET_SAFE_MODE") : runningWaitReasons();
         };
     }
 
-    private String toStart(String obstacle) {
+    private String startupWaitReason(String discoveryWaitReason) {
         if (store == null) {
-            return obstacle.isEmpty() ? "its data to be read" : roster == null ? "a cluster: " + obstacle : obstacle;
+            return discoveryWaitReason.isEmpty()
+                    ? "its data to be read"
+                    : roster == null ? "a cluster: " + discoveryWaitReason : discoveryWaitReason;
         }
         if (roles.equals(RaftRoles.UNKNOWN)) {
-            return "the nodes " + controls.keySet() + ": all to form a cluster, or a majority to let it join";
+            return "the nodes " + controlAddresses.keySet() + ": all to form a cluster, or a majority to let it join";
         }
         if (store.hasMajority()) {
             return "its queues and definitions to be loaded";
         }
         boolean isVoter = roles.voters().contains(config.nodeName());
-        return isVoter && roles.leader() == null ? majority() : toCatchUp(config.nodeName());
+        return isVoter && roles.leader() == null ? majorityWaitReason() : catchUpWaitReason(config.nodeName());
     }
 
-    private String toCatchUp(NodeName name) {
+    private String catchUpWaitReason(NodeName name) {
         return "the metadata from the Raft leader" + (roles.learners().contains(name) ? ", to become a voter" : "");
     }
 
-    private String toLeave() {
-        int queues = image.queuesNeeding(config.nodeName()).size();
+    private String leaveWaitReason() {
+        int queues = image.queuesDependingOn(config.nodeName()).size();
         if (roles.leader() == null) {
-            return majority();
+            return majorityWaitReason();
         }
         return queues == 0
                 ? "its removal from the Raft voters"
                 : "other nodes to have " + queues + " of its queues in sync";
     }
 
-    private String majority() {
+    private String majorityWaitReason() {
         return "a majority: " + Majority.of(roles.voters().size()) + " of " + roles.voters();
     }
 
-    private List<String> whileRunning() {
+    private List<String> runningWaitReasons() {
         NodeName name = config.nodeName();
         int leaderless = 0;
-        int behind = 0;
-        for (QueuePlacement each : image.placements().values()) {
-            if (each.replica(name) != null && each.leader() == null) {
+        int unsynchronised = 0;
+        for (QueuePlacement placement : image.placements().values()) {
+            if (placement.replica(name) != null && placement.leader() == null) {
                 leaderless++;
-            } else if (each.replica(name) != null && !each.inSync().contains(name)) {
-                behind++;
+            } else if (placement.replica(name) != null && !placement.inSync().contains(name)) {
+                unsynchronised++;
             }
         }
-        List<String> waits = new ArrayList<>();
+        List<String> reasons = new ArrayList<>();
         if (roles.leader() == null) {
-            waits.add(majority());
+            reasons.add(majorityWaitReason());
         }
         if (leaderless > 0) {
-            waits.add("a leader for " + leaderless + " of its queues");
+            reasons.add("a leader for " + leaderless + " of its queues");
         }
-        if (behind > 0) {
-            waits.add("the synchronisation of " + behind + " of its mirrors");
+        if (unsynchronised > 0) {
+            reasons.add("the synchronisation of " + unsynchronised + " of its mirrors");
         }
         if (image.isDraining(name)) {
-            waits.add("revive");
+            reasons.add("revive");
         }
-        return waits;
+        return reasons;
     }
 }

@@ -19,50 +19,50 @@ public final class ProcessState {
         LEAVING
     }
 
-    private final Consumer<Boolean> readiness;
+    private final Consumer<Boolean> readinessListener;
     private Phase phase = Phase.STOPPED;
     private boolean isPaused;
 
-    /** @param readiness receives whether clients can be served */
-    public ProcessState(Consumer<Boolean> readiness) {
-        this.readiness = readiness;
+    /** @param readinessListener receives whether clients can be served */
+    public ProcessState(Consumer<Boolean> readinessListener) {
+        this.readinessListener = readinessListener;
     }
 
-    public void waiting() {
-        enter(Phase.WAITING);
+    public void markWaiting() {
+        transitionTo(Phase.WAITING);
     }
 
-    public synchronized void starting() {
+    public synchronized void markStarting() {
         phase = Phase.STARTING;
         isPaused = false;
     }
 
-    public void leaving() {
-        enter(Phase.LEAVING);
+    public void markLeaving() {
+        transitionTo(Phase.LEAVING);
     }
 
-    public void running() {
-        enter(Phase.RUNNING);
-        readiness.accept(isServing());
+    public void markRunning() {
+        transitionTo(Phase.RUNNING);
+        readinessListener.accept(isServing());
     }
 
-    public void paused(boolean isPausedNow) {
-        if (pausedWhileRunning(isPausedNow)) {
-            readiness.accept(isServing());
+    public void setPaused(boolean paused) {
+        if (setPausedAndCheckRunning(paused)) {
+            readinessListener.accept(isServing());
         }
     }
 
-    private synchronized boolean pausedWhileRunning(boolean isPausedNow) {
-        isPaused = isPausedNow;
+    private synchronized boolean setPausedAndCheckRunning(boolean paused) {
+        isPaused = paused;
         return phase == Phase.RUNNING;
     }
 
-    public void stopping() {
-        enter(Phase.STOPPING);
-        readiness.accept(false);
+    public void markStopping() {
+        transitionTo(Phase.STOPPING);
+        readinessListener.accept(false);
     }
 
-    private synchronized void enter(Phase next) {
+    private synchronized void transitionTo(Phase next) {
         phase = next;
     }
 
@@ -70,7 +70,7 @@ public final class ProcessState {
         return phase == Phase.RUNNING && !isPaused;
     }
 
-    public synchronized void stopped() {
+    public synchronized void markStopped() {
         phase = Phase.STOPPED;
     }
 

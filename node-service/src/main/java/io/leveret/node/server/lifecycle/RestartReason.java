@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * @param survivor the node that went on after a forced start, if the data folder must be prepared to return to it
  * @param isOutvoted whether the metadata of this node contradicts that of its cluster
  */
-public record RestartReason(String why, @Nullable MajorityReport survivor, boolean isOutvoted) {
+public record RestartReason(String description, @Nullable MajorityReport survivor, boolean isOutvoted) {
 
     /** The next start finds out what to do. */
-    public static RestartReason of(String why) {
-        return new RestartReason(why, null, false);
+    public static RestartReason of(String description) {
+        return new RestartReason(description, null, false);
     }
 }

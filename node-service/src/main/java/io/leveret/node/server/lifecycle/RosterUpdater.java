@@ -26,7 +26,7 @@ final class RosterUpdater implements AutoCloseable {
     private final String clusterId;
     private final Consumer<Roster> listener;
     private final Worker worker;
-    private @Nullable Roster stored;
+    private @Nullable Roster storedRoster;
 
     /**
      * Begins to follow.
@@ -35,27 +35,31 @@ final class RosterUpdater implements AutoCloseable {
      * @param listener gets the roster at first, and after each change
      */
     RosterUpdater(
-            MetadataStore store, MemberFiles files, String clusterId, Consumer<Roster> listener, FaultHandler faults) {
+            MetadataStore store,
+            MemberFiles files,
+            String clusterId,
+            Consumer<Roster> listener,
+            FaultHandler faultHandler) {
         this.store = store;
         this.files = files;
         this.clusterId = clusterId;
         this.listener = listener;
-        worker = Worker.start("roster", this::step, faults);
-        MetadataListener changes = (delta, image) -> {
+        worker = Worker.start("roster", this::step, faultHandler);
+        MetadataListener metadataListener = (delta, image) -> {
             // A node tells a new address before it is up, and needs its links by then.
             if (delta.isReload() || !delta.nodes().isEmpty() || delta.equals(ClusterDelta.NONE)) {
-                worker.ring();
+                worker.wakeUp();
             }
         };
-        store.addListener(changes);
-        worker.ring();
+        store.addListener(metadataListener);
+        worker.wakeUp();
     }
 
     private long step() {
         Roster roster =
                 new Roster(clusterId, List.copyOf(store.cluster().addresses().values()));
         // A node that leaves keeps its last roster, so that it can try again if it is interrupted.
-        if (!roster.equals(stored) && roster.has(store.localNode())) {
+        if (!roster.equals(storedRoster) && roster.contains(store.localNode())) {
             listener.accept(roster);
             try {
                 files.store(roster);
@@ -63,9 +67,9 @@ final class RosterUpdater implements AutoCloseable {
                 LOG.warn("cannot save the member list, will retry: {}", Causes.describe(e));
                 return RETRY_NANOS;
             }
-            stored = roster;
+            storedRoster = roster;
         }
-        return Worker.UNTIL_RUNG;
+        return Worker.UNTIL_WOKEN;
     }
 
     /** Ends the thread, and stores what has changed last. */

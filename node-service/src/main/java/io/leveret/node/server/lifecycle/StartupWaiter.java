@@ -23,17 +23,18 @@ public record StartupWaiter(CompletableFuture<?> aborted, Duration interval) {
         this(aborted, Duration.ofSeconds(30));
     }
 
-    public void until(CompletionStage<?> stage, Supplier<String> what) throws InterruptedException, ExecutionException {
-        CompletableFuture<?> end = CompletableFuture.anyOf(aborted, stage.toCompletableFuture());
+    public void await(CompletionStage<?> stage, Supplier<String> description)
+            throws InterruptedException, ExecutionException {
+        CompletableFuture<?> completion = CompletableFuture.anyOf(aborted, stage.toCompletableFuture());
         for (long rounds = 1; ; rounds++) {
             try {
-                end.get(interval.toMillis(), TimeUnit.MILLISECONDS);
+                completion.get(interval.toMillis(), TimeUnit.MILLISECONDS);
                 return;
             } catch (TimeoutException e) {
                 LOG.warn(
                         "startup has waited {} s for {}",
                         interval.multipliedBy(rounds).toSeconds(),
-                        what.get());
+                        description.get());
             }
         }
     }

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SyncBeforeStop {
     private static final Logger LOG = LoggerFactory.getLogger(SyncBeforeStop.class);
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
 
     private final MetadataStore store;
     private final LocalReplicas replicas;
@@ -37,22 +37,24 @@ public final class SyncBeforeStop {
         this.clock = clock;
     }
 
-    public void await(Duration longest) throws InterruptedException {
-        long end = clock.nanoTime() + longest.toNanos();
-        QueueName logged = null;
+    public void await(Duration timeout) throws InterruptedException {
+        long deadlineNanos = clock.nanoTime() + timeout.toNanos();
+        QueueName lastLoggedQueue = null;
         try {
-            for (QueueName queue = awaited(end); queue != null; queue = awaited(end)) {
-                if (clock.nanoTime() - end >= 0) {
+            for (QueueName queue = findQueueToAwait(deadlineNanos);
+                    queue != null;
+                    queue = findQueueToAwait(deadlineNanos)) {
+                if (clock.nanoTime() - deadlineNanos >= 0) {
                     LOG.warn(
                             "stopping although no mirror of queue {} is in sync: LEVERET_STOP_SYNC_SECONDS has elapsed",
                             queue);
                     return;
                 }
-                if (!queue.equals(logged)) {
+                if (!queue.equals(lastLoggedQueue)) {
                     LOG.info("shutdown waits until a mirror of {} is in sync", queue);
-                    logged = queue;
+                    lastLoggedQueue = queue;
                 }
-                Pause.millis(LOOK_MILLIS);
+                Pause.sleepMillis(POLL_MILLIS);
             }
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("stopping without knowing whether the mirrors are in sync: {}", Causes.describe(e));
@@ -60,28 +62,30 @@ public final class SyncBeforeStop {
     }
 
     /** A queue that is worth waiting for, or null. */
-    private @Nullable QueueName awaited(long end) throws InterruptedException, ExecutionException, TimeoutException {
+    private @Nullable QueueName findQueueToAwait(long deadlineNanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
         if (!store.hasMajority()) {
             return null;
         }
         NodeName self = store.localNode();
-        for (QueueCondition each : new DepartureForecast(
+        for (QueueCondition condition : new DepartureForecast(
                         store.cluster(), DepartureForecast.Departure.STOP, List.of(self))
-                .mirrorCritical()) {
-            QueueName queue = each.placement().queue();
-            if (each.placement().isLedBy(self)
-                    && each.hasLiveMirror()
-                    && (each.isSyncAutomatic() || isSynchronising(queue, end))) {
+                .mirrorCriticalQueues()) {
+            QueueName queue = condition.placement().queue();
+            if (condition.placement().isLedBy(self)
+                    && condition.hasLiveMirror()
+                    && (condition.isSyncAutomatic() || isSynchronising(queue, deadlineNanos))) {
                 return queue;
             }
         }
         return null;
     }
 
-    private boolean isSynchronising(QueueName queue, long end)
+    private boolean isSynchronising(QueueName queue, long deadlineNanos)
             throws InterruptedException, ExecutionException, TimeoutException {
-        ReplicationStatus status =
-                replicas.status(queue).toCompletableFuture().get(end - clock.nanoTime(), TimeUnit.NANOSECONDS);
+        ReplicationStatus status = replicas.status(queue)
+                .toCompletableFuture()
+                .get(deadlineNanos - clock.nanoTime(), TimeUnit.NANOSECONDS);
         return status != null && status.mirrors().stream().anyMatch(ReplicationStatus.Mirror::isSynchronising);
     }
 }

@@ -18,19 +18,20 @@ enum VoteEligibility {
     /** No objection from a majority, or from a peer whose broker runs. One that is slower to answer may still object. */
     UNOPPOSED,
     /** Too few have answered. */
-    OPEN;
+    UNDECIDED;
 
     /**
-     * @param answers of the peers that have metadata of this cluster
-     * @param generation of the data folder, as {@code own}
-     * @param voters in its log, with this node
+     * @param reports of the peers that have metadata of this cluster
+     * @param generation of the data folder, as {@code localProgress}
+     * @param voterCount in its log, with this node
      */
-    static VoteEligibility of(Collection<PeerStartupReport> answers, int generation, ProgressMark own, int voters) {
-        VoteEligibility byAll = answers.stream()
-                .map(each -> by(each, generation, own))
+    static VoteEligibility of(
+            Collection<PeerStartupReport> reports, int generation, ProgressMark localProgress, int voterCount) {
+        VoteEligibility combined = reports.stream()
+                .map(report -> fromReport(report, generation, localProgress))
                 .min(Comparator.naturalOrder())
-                .orElse(OPEN);
-        return byAll == OPEN && answers.size() + 1 >= Majority.of(voters) ? UNOPPOSED : byAll;
+                .orElse(UNDECIDED);
+        return combined == UNDECIDED && reports.size() + 1 >= Majority.of(voterCount) ? UNOPPOSED : combined;
     }
 
     boolean isObjection() {
@@ -38,7 +39,7 @@ enum VoteEligibility {
     }
 
     /** What follows from one answer alone. */
-    static VoteEligibility by(PeerStartupReport peer, int generation, ProgressMark own) {
+    static VoteEligibility fromReport(PeerStartupReport peer, int generation, ProgressMark localProgress) {
         boolean isServing = peer.state() == State.SERVING;
         if (isServing && !peer.isMember() && peer.generation() >= generation) {
             return FORGOTTEN;
@@ -46,9 +47,10 @@ enum VoteEligibility {
         // After a forced start ForceBootMonitor decides who returns. A member loses its vote when an empty node takes
         // its
         // place.
-        if (peer.generation() == generation && (peer.seen().compareTo(own) > 0 || (isServing && !peer.isVoter()))) {
+        if (peer.generation() == generation
+                && (peer.seen().compareTo(localProgress) > 0 || (isServing && !peer.isVoter()))) {
             return STALE;
         }
-        return isServing ? ADMITTED : peer.state() == State.WAITING ? UNOPPOSED : OPEN;
+        return isServing ? ADMITTED : peer.state() == State.WAITING ? UNOPPOSED : UNDECIDED;
     }
 }

@@ -32,7 +32,7 @@ class AutoDeleteClientTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final ExecutorService client = Executors.newSingleThreadExecutor();
     private final CompletableFuture<Void> heard = new CompletableFuture<>();
@@ -43,7 +43,7 @@ class AutoDeleteClientTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new ClusterBroker(folder);
+        cluster = new ClusterBroker(directory);
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(cluster.other.port);

@@ -54,7 +54,7 @@ class BrokenConnectionTest {
         ErrorLines.expect("is closed after an unexpected error");
         try (MemoryBroker broker = new MemoryBroker(1, 0);
                 RawClient client = RawClient.withChannel(broker.port, "guest")) {
-            assertThat(broker.server.connections().ask(BrokenConnectionTest::fail))
+            assertThat(broker.server.connections().queryAll(BrokenConnectionTest::fail))
                     .succeedsWithin(Duration.ofSeconds(30))
                     .asInstanceOf(InstanceOfAssertFactories.LIST)
                     .isEmpty();

@@ -64,17 +64,17 @@ final class ClusterBroker implements AutoCloseable {
     final Node leader;
     final Node other;
 
-    ClusterBroker(Path folder) throws Exception {
+    ClusterBroker(Path directory) throws Exception {
         LoggedErrors.watch();
-        leader = new Node(LEADER, folder);
-        other = new Node(OTHER, folder);
-        metadata.apply(BootstrapDefinitions.form("test", new byte[16], List.of(new VhostName("/")), Guest.USER));
+        leader = new Node(LEADER, directory);
+        other = new Node(OTHER, directory);
+        metadata.apply(BootstrapDefinitions.formCommand("test", new byte[16], List.of(new VhostName("/")), Guest.USER));
         user("ro", "", "", ".*");
         user("imp", "", ".*", "", "impersonator");
         user("cf", ".*", "", "");
         metadata.lead(LEADER);
-        leader.transport.members(Map.of(OTHER, new InetSocketAddress("127.0.0.1", other.linkPort)));
-        other.transport.members(Map.of(LEADER, new InetSocketAddress("127.0.0.1", leader.linkPort)));
+        leader.transport.setMembers(Map.of(OTHER, new InetSocketAddress("127.0.0.1", other.linkPort)));
+        other.transport.setMembers(Map.of(LEADER, new InetSocketAddress("127.0.0.1", leader.linkPort)));
         leader.start();
         other.start();
     }
@@ -102,20 +102,20 @@ final class ClusterBroker implements AutoCloseable {
 
         private final SetAsideStore setAside;
 
-        Node(NodeName name, Path folder) throws Exception {
-            setAside = new SetAsideStore(folder, new SystemClock());
+        Node(NodeName name, Path directory) throws Exception {
+            setAside = new SetAsideStore(directory, new SystemClock());
             SystemClock clock = new SystemClock();
             SecureRandomness randomness = new SecureRandomness();
             EventLoops loops = opened(new EventLoops(2, faults));
             FileJournal journal =
-                    opened(FileJournal.open(folder.resolve(name.value()), JournalSettings.small(), clock, faults));
+                    opened(FileJournal.open(directory.resolve(name.value()), JournalSettings.small(), clock, faults));
             store = opened(metadata.node(name, 1, UUID.randomUUID()));
             transport = opened(new NettyPeerTransport(
                     new PeerConfig(name, 1, new InetSocketAddress("127.0.0.1", 0), "secret".getBytes(UTF_8), 10_000),
                     loops,
                     randomness));
             replicas = new LocalReplicas(new LocalReplicas.Dependencies(
-                    store, journal, transport, loops.all(), clock, ReplicationSettings.standard(), NodeRole.BROKER));
+                    store, journal, transport, loops.all(), clock, ReplicationSettings.defaults(), NodeRole.BROKER));
             replicas.recover();
             ClusterQueueDirectory queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                     store, replicas, transport, loops.next(), clock, TimeUnit.SECONDS.toNanos(20)));
@@ -134,19 +134,19 @@ final class ClusterBroker implements AutoCloseable {
                                     clock,
                                     loops.next()),
                             new Permissions(store),
-                            RemoteUsageProvider.NOWHERE,
+                            RemoteUsageProvider.NO_OTHER_NODES,
                             new MessagePool(HeapBudget.MESSAGES::bytes),
                             TestSpools.withoutDisk(),
                             () -> false),
                     loops,
                     clock,
                     faults));
-            server.serve(new AmqpProtocol(amqp, null));
+            server.addProtocol(new AmqpProtocol(amqp, null));
             linkPort = transport.start();
         }
 
         private void start() throws Exception {
-            replicas.sortOut(StoredMetadata.NONE, false, setAside);
+            replicas.applyRetention(StoredMetadata.NONE, false, setAside);
             replicas.start().toCompletableFuture().get(30, TimeUnit.SECONDS);
 
             port = server.start();

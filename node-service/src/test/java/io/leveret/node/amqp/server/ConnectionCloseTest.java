@@ -123,7 +123,7 @@ class ConnectionCloseTest {
             Commands.send(client, 0, CLOSE);
             assertThat(client.next()).isEqualTo("CloseOk[]");
             assertThat(broker.server.connections().closeAll("stopping"))
-                    .succeedsWithin(Duration.ofSeconds(ConnectionHandler.CLOSING_SECONDS_MAX / 2));
+                    .succeedsWithin(Duration.ofSeconds(ConnectionHandler.CLOSE_TIMEOUT_SECONDS / 2));
         }
     }
 }

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 @Timeout(300)
 class ConnectionFuzzTest {
     private static final int SESSIONS = Integer.getInteger("fuzz.sessions", 600);
-    private static final int COMMANDS_MAX = 24;
-    private static final long HEAP_GROWTH_MAX = 16 << 20;
+    private static final int MAX_COMMANDS = 24;
+    private static final long MAX_HEAP_GROWTH = 16 << 20;
 
     private static final List<String> COMMANDS = List.of(
             "channel.open",
@@ -106,7 +106,7 @@ class ConnectionFuzzTest {
             long heap = usedHeap();
             play(broker, SESSIONS);
             awaitNothingLeft(broker);
-            assertThat(usedHeap() - heap).isLessThan(HEAP_GROWTH_MAX);
+            assertThat(usedHeap() - heap).isLessThan(MAX_HEAP_GROWTH);
             try (RawClient client = RawClient.withChannel(broker.port, "guest")) {
                 Commands.send(client, 1, "channel.flow active");
                 assertThat(client.next()).isEqualTo("FlowOk[isActive=true]");
@@ -181,7 +181,7 @@ class ConnectionFuzzTest {
     private boolean opens(RawClient client) throws IOException {
         byte[] header = "AMQP\0\0\11\1".getBytes(StandardCharsets.ISO_8859_1);
         boolean isWrong = random.nextInt(20) == 0;
-        client.raw(isWrong ? damaged(header) : header);
+        client.raw(isWrong ? corrupt(header) : header);
         if (isWrong) {
             client.raw(session()); // expected: no server listens
             return false;
@@ -192,7 +192,7 @@ class ConnectionFuzzTest {
         assertThat(client.next()).startsWith("Tune[");
         client.raw(Commands.bytes(0, "connection.tune-ok 100 4096 0"));
         byte[] open = Commands.bytes(0, "connection.open /");
-        client.raw(random.nextInt(20) == 0 ? damaged(open) : open);
+        client.raw(random.nextInt(20) == 0 ? corrupt(open) : open);
         client.patience(5);
         client.next();
         client.raw(Commands.bytes(1, "channel.open")).raw(Commands.bytes(2, "channel.open"));
@@ -201,12 +201,12 @@ class ConnectionFuzzTest {
 
     private byte[] session() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (int i = 1 + random.nextInt(COMMANDS_MAX); i > 0; i--) {
+        for (int i = 1 + random.nextInt(MAX_COMMANDS); i > 0; i--) {
             String text = COMMANDS.get(random.nextInt(COMMANDS.size()))
                     .replace("{q}", "q" + random.nextInt(6))
                     .replace("{n}", String.valueOf(random.nextInt(5)));
             byte[] frames = Commands.bytes(text.startsWith("connection") ? 0 : 1 + random.nextInt(20) / 18, text);
-            out.writeBytes(random.nextInt(16) == 0 ? damaged(frames) : frames);
+            out.writeBytes(random.nextInt(16) == 0 ? corrupt(frames) : frames);
             if (text.startsWith("channel.close") && random.nextInt(4) != 0) {
                 out.writeBytes(Commands.bytes(1, "channel.open"));
             }
@@ -214,7 +214,7 @@ class ConnectionFuzzTest {
         return out.toByteArray();
     }
 
-    private byte[] damaged(byte[] good) {
+    private byte[] corrupt(byte[] good) {
         byte[] bytes = good.clone();
         switch (random.nextInt(6)) {
             case 0 -> bytes = Arrays.copyOf(bytes, random.nextInt(bytes.length));

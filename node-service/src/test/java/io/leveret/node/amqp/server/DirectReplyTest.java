@@ -222,7 +222,7 @@ class DirectReplyTest {
             String address = addressOf(requester);
             responder.send(1, new ConfirmMethod.Select(false)).next();
             String body = "x".repeat(100_000);
-            int count = 4 * DirectReplies.PENDING_BYTES_MAX / body.length();
+            int count = 4 * DirectReplies.MAX_PENDING_BYTES / body.length();
             for (int i = 0; i < count; i++) {
                 responder.publish(1, publish(address, false), MessageProperties.NONE, body);
             }

@@ -26,7 +26,7 @@ class HaproxyTest {
     private static final String PROGRAM = "/usr/sbin/haproxy";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @CsvSource({"send-proxy, false", "send-proxy-v2, false", "send-proxy, true", "send-proxy-v2, true"})
@@ -75,7 +75,8 @@ class HaproxyTest {
 
     /** The health check sends no header, like that of deploy/haproxy/haproxy.cfg. */
     private Process start(int port, String server, int checkedPort) throws Exception {
-        Path configuration = Files.writeString(folder.resolve("haproxy.cfg"), """
+        Path configuration =
+                Files.writeString(directory.resolve("haproxy.cfg"), """
                 listen amqp
                     bind 127.0.0.1:%d
                     mode tcp
@@ -86,7 +87,7 @@ class HaproxyTest {
                 """.formatted(port, server, checkedPort));
         return new ProcessBuilder(PROGRAM, "-db", "-f", configuration.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("haproxy.log").toFile())
+                .redirectOutput(directory.resolve("haproxy.log").toFile())
                 .start();
     }
 }

@@ -98,7 +98,7 @@ class LargeMessageTest {
                 Awaitility.await().until(() -> pendingBytes() > 0);
                 Awaitility.await()
                         .during(Duration.ofSeconds(1))
-                        .until(() -> pendingBytes() < SlowClientMonitor.UNREAD_BYTES_MAX + 4 * MIB);
+                        .until(() -> pendingBytes() < SlowClientMonitor.MAX_UNREAD_BYTES + 4 * MIB);
                 List<String> answers = new ArrayList<>();
                 while (answers.size() < gets) {
                     String next = client.next();

@@ -13,7 +13,7 @@ import java.util.Set;
 public final class ListenerSettings {
     private int channelMax = 2047;
     private long settleTimeoutMillis = 1_800_000;
-    private ServerLimits limits = ServerLimits.usual(Long.MAX_VALUE);
+    private ServerLimits limits = ServerLimits.defaults(Long.MAX_VALUE);
     private TlsConfig tls;
     private Networks proxies;
     ChainSettings auth = ChainSettings.internal(Set.of("guest"));

@@ -62,7 +62,7 @@ class LoginProtocolTest {
                 RawClient late = greeted()) {
             early.startOk("PLAIN", "\0guest\0guest", true);
             assertThat(early.next()).startsWith("connection.close 506");
-            broker.server.connections().refuseForGood("shutdown");
+            broker.server.connections().refusePermanently("shutdown");
             late.startOk("PLAIN", "\0guest\0guest", true);
             assertThat(late.next()).startsWith("connection.close 320");
         }
@@ -149,16 +149,16 @@ class LoginProtocolTest {
     @Test
     void repeatedFailuresAreAnsweredLate() throws IOException {
         for (int i = 0; i < LoginThrottle.FREE_FAILURES; i++) {
-            broker.authenticator.throttle().failed("guest", InetAddress.getLoopbackAddress(), System.nanoTime());
+            broker.authenticator.throttle().recordFailure("guest", InetAddress.getLoopbackAddress(), System.nanoTime());
         }
         long start = System.nanoTime();
         try (RawClient wrong = greeted()) {
             wrong.startOk("PLAIN", "\0guest\0wrong", true);
             assertThat(wrong.next()).startsWith("connection.close 403");
         }
-        assertThat(System.nanoTime() - start).isGreaterThan(LoginThrottle.STEP_NANOS / 2);
+        assertThat(System.nanoTime() - start).isGreaterThan(LoginThrottle.DELAY_STEP_NANOS / 2);
         RawClient.open(broker.port).close(); // a correct login is never delayed
-        Awaitility.await().until(() -> broker.authenticator.throttle().held() == 0);
+        Awaitility.await().until(() -> broker.authenticator.throttle().delayedCount() == 0);
     }
 
     @Test
@@ -167,8 +167,8 @@ class LoginProtocolTest {
         List<RawClient> guessers = new ArrayList<>();
         try {
             // On a slow machine the first ones get their answers meanwhile, so this goes on until all places are taken.
-            while (broker.authenticator.throttle().held() < LoginThrottle.HELD_PER_ADDRESS_MAX) {
-                assertThat(guessers).hasSizeLessThan(4 * LoginThrottle.HELD_PER_ADDRESS_MAX);
+            while (broker.authenticator.throttle().delayedCount() < LoginThrottle.MAX_DELAYED_PER_ADDRESS) {
+                assertThat(guessers).hasSizeLessThan(4 * LoginThrottle.MAX_DELAYED_PER_ADDRESS);
                 RawClient wrong = greeted();
                 guessers.add(wrong);
                 wrong.startOk("PLAIN", "\0guest\0wrong" + guessers.size(), false); // the silent end comes late
@@ -182,6 +182,6 @@ class LoginProtocolTest {
                 each.close();
             }
         }
-        Awaitility.await().until(() -> broker.authenticator.throttle().held() == 0);
+        Awaitility.await().until(() -> broker.authenticator.throttle().delayedCount() == 0);
     }
 }

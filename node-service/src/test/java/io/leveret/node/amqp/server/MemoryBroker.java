@@ -82,15 +82,15 @@ public final class MemoryBroker implements AutoCloseable {
                         vhosts,
                         authenticator,
                         permissions,
-                        RemoteUsageProvider.NOWHERE,
+                        RemoteUsageProvider.NO_OTHER_NODES,
                         memory,
                         TestSpools.withoutDisk(),
                         this::askDisk),
                 loops,
                 new SystemClock(),
                 faults);
-        List.of(others).forEach(server::serve);
-        server.serve(new AmqpProtocol(amqp, null));
+        List.of(others).forEach(server::addProtocol);
+        server.addProtocol(new AmqpProtocol(amqp, null));
         this.port = server.start();
     }
 

@@ -59,14 +59,14 @@ public final class MemoryQueue implements QueueHandle {
         this.executor = executor;
         QueueDeletionListener end = new QueueDeletionListener() {
             @Override
-            public void lastConsumerLeft() {
+            public void onLastConsumerLeft() {
                 if (definition.isAutoDelete()) {
                     lastConsumerLeft.run();
                 }
             }
 
             @Override
-            public void expired() {
+            public void onExpired() {
                 throw new IllegalStateException("queues do not expire here");
             }
         };
@@ -80,7 +80,7 @@ public final class MemoryQueue implements QueueHandle {
                             state.apply(event, id, removed -> {});
                             return id;
                         },
-                        (requests, completion) -> {
+                        (requests, bodyCallback) -> {
                             throw new IllegalStateException("bodies stay in memory");
                         },
                         DeliveryMemory.standalone(),
@@ -106,7 +106,8 @@ public final class MemoryQueue implements QueueHandle {
         lastPublisher = publisher;
         hand(publisher.executor(), () -> {
             boolean isTaken = leader.publish(message, null, 0, false) != null;
-            Runnable answer = () -> executor.handOver(publisher.executor(), () -> publisher.answered(number, isTaken));
+            Runnable answer =
+                    () -> executor.handOver(publisher.executor(), () -> publisher.onPublishResult(number, isTaken));
             if (isStuck) {
                 stuckAnswers.add(answer);
             } else {
@@ -119,7 +120,8 @@ public final class MemoryQueue implements QueueHandle {
     public void settle(Publisher publisher, long number, IdRangeSet ids) {
         hand(publisher.executor(), () -> {
             leader.settle(ids);
-            Runnable answer = () -> executor.handOver(publisher.executor(), () -> publisher.answered(number, true));
+            Runnable answer =
+                    () -> executor.handOver(publisher.executor(), () -> publisher.onPublishResult(number, true));
             if (isStuck) {
                 stuckAnswers.add(answer);
             } else {
@@ -144,7 +146,7 @@ public final class MemoryQueue implements QueueHandle {
     }
 
     private void hand(SerialExecutor from, Runnable task) {
-        if (executor.isInside()) {
+        if (executor.inExecutor()) {
             task.run();
         } else {
             from.handOver(executor, task);
@@ -152,15 +154,15 @@ public final class MemoryQueue implements QueueHandle {
     }
 
     @Override
-    public void publishAgain(Publisher publisher, long number, Message message) {
+    public void publishRedelivered(Publisher publisher, long number, Message message) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public void deadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {}
+    public void onDeadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {}
 
     @Override
-    public void publisherClosed(Publisher publisher) {}
+    public void onPublisherClosed(Publisher publisher) {}
 
     @Override
     public CompletionStage<Subscription> subscribe(Subscriber subscriber, SubscriptionOptions options) {
@@ -197,7 +199,7 @@ public final class MemoryQueue implements QueueHandle {
     }
 
     void delete() {
-        executor.run(() -> leader.end(Subscriber.CancelReason.QUEUE_DELETED));
+        executor.run(() -> leader.cancelAndClose(Subscriber.CancelReason.QUEUE_DELETED));
     }
 
     private <T> CompletionStage<T> ask(Supplier<T> question) {
@@ -237,25 +239,25 @@ public final class MemoryQueue implements QueueHandle {
         }
 
         @Override
-        public CompletionStage<Void> identify() {
+        public CompletionStage<Void> requestMessageIds() {
             return ask(() -> null);
         }
 
         /** This queue never has another leader, so every settlement is final. */
         @Override
-        public int identified(long from, long to, IdRangeSetBuilder ids) {
+        public int collectMessageIds(long from, long to, IdRangeSetBuilder ids) {
             return (int) (to - from + 1);
         }
 
         @Override
-        public void giveBack(long number) {
+        public void returnUndelivered(long number) {
             givenBack.incrementAndGet();
-            hand(subscriber, () -> at.giveBack(number));
+            hand(subscriber, () -> at.returnUndelivered(number));
         }
 
         @Override
-        public void limit(int unsettledMax) {
-            hand(subscriber, () -> at.limit(unsettledMax));
+        public void setMaxUnsettled(int unsettledMax) {
+            hand(subscriber, () -> at.setMaxUnsettled(unsettledMax));
         }
 
         @Override

@@ -70,7 +70,7 @@ class OfficialClientTest {
 
     @Test
     void neitherConsumersNorReturnsShowTheBccThatQueuesKeep() throws Exception {
-        broker.definitions.agree(FeatureFlags.enabling(Feature.BCC_KEYS.flag()));
+        broker.definitions.agree(FeatureFlags.changeToEnable(Feature.BCC_KEYS.flag()));
         String queue = channel.queueDeclare().getQueue();
         AMQP.BasicProperties blind = new AMQP.BasicProperties.Builder()
                 .headers(Map.of("a", 1, "BCC", List.of(queue)))
@@ -311,7 +311,7 @@ class OfficialClientTest {
         broker.queue("q").isStuck = true;
         AtomicInteger acked = new AtomicInteger();
         channel.addConfirmListener((tag, isMultiple) -> acked.set((int) tag), (tag, isMultiple) -> {});
-        int total = 3 * PublishWindow.MESSAGES_MAX;
+        int total = 3 * PublishWindow.MAX_MESSAGES;
         byte[] body = new byte[1_000];
         Thread publisher = new Thread(() -> {
             try {
@@ -324,7 +324,7 @@ class OfficialClientTest {
         });
         publisher.start();
         Awaitility.await().until(() -> "flow".equals(state()));
-        assertThat(unconfirmed()).isBetween(PublishWindow.MESSAGES_MAX, 2 * PublishWindow.MESSAGES_MAX);
+        assertThat(unconfirmed()).isBetween(PublishWindow.MAX_MESSAGES, 2 * PublishWindow.MAX_MESSAGES);
         broker.queue("q").unstick();
         publisher.join(30_000);
         Awaitility.await().until(() -> acked.get() == total);
@@ -396,7 +396,7 @@ class OfficialClientTest {
                 .rootCause()
                 .isInstanceOf(ShutdownSignalException.class)
                 .hasMessageContaining("CONNECTION_FORCED - no majority");
-        broker.server.connections().accept();
+        broker.server.connections().resumeAccepting();
         factory().newConnection().close();
     }
 
@@ -404,14 +404,14 @@ class OfficialClientTest {
     void aStoppingNodeRefusesConnectionsEvenWhenItsMajorityReturns() {
         ConnectionRegistry connections = broker.server.connections();
         connections.refuseNew("no majority");
-        connections.refuseForGood("shutdown");
-        connections.accept();
+        connections.refusePermanently("shutdown");
+        connections.resumeAccepting();
         assertThatThrownBy(() -> factory().newConnection())
                 .rootCause()
                 .isInstanceOf(ShutdownSignalException.class)
                 .hasMessageContaining("CONNECTION_FORCED - shutdown");
         connections.refuseNew("no majority");
-        assertThat(connections.refusal()).isEqualTo("shutdown");
+        assertThat(connections.refusalReason()).isEqualTo("shutdown");
     }
 
     @Test

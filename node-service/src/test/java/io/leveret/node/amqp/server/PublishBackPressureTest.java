@@ -111,8 +111,9 @@ class PublishBackPressureTest {
     }
 
     private void awaitPublishState(String state) {
-        await().untilAsserted(() ->
-                assertThat(connections()).map(each -> each.publishing().state()).contains(state));
+        await().untilAsserted(() -> assertThat(connections())
+                .map(each -> each.memoryUsage().state())
+                .contains(state));
     }
 
     private void confirmHealthy(int bodyBytes) throws Exception {
@@ -158,7 +159,7 @@ class PublishBackPressureTest {
 
     private Set<String> names(String publishState) {
         return connections().stream()
-                .filter(each -> each.publishing().state().equals(publishState))
+                .filter(each -> each.memoryUsage().state().equals(publishState))
                 .map(ConnectionStatistics::name)
                 .collect(Collectors.toSet());
     }
@@ -185,7 +186,7 @@ class PublishBackPressureTest {
         client().raw(publishes(30, ""));
         awaitFlow(2);
         MessagePool.Share rest = broker.memory.share(MessagePool.Use.COPIES);
-        rest.take(2 * MIB);
+        rest.forceAcquire(2 * MIB);
         RawClient last = client().raw(publishes(1, ""));
         awaitFlow(3);
 

@@ -18,13 +18,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 class RemoteRefusalTest {
     @TempDir
-    private static Path folder;
+    private static Path directory;
 
     private static ClusterBroker cluster;
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new ClusterBroker(folder);
+        cluster = new ClusterBroker(directory);
     }
 
     @AfterAll

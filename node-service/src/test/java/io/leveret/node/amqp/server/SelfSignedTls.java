@@ -39,7 +39,7 @@ public final class SelfSignedTls {
         return new TlsConfig(
                 List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
                 () -> context,
-                TlsConfig.ClientCertificates.NOT_ASKED,
+                TlsConfig.ClientCertificates.NONE,
                 TlsConfig.UserNameSource.COMMON_NAME,
                 TlsProtocols.VERSIONS,
                 Runnable::run);

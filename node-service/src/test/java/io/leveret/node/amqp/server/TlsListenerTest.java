@@ -67,7 +67,7 @@ class TlsListenerTest {
                 .buildIssuedBy(authority);
     }
 
-    private void start(TlsConfig.ClientCertificates asked, TlsConfig.UserNameSource loginFrom) throws Exception {
+    private void start(TlsConfig.ClientCertificates asked, TlsConfig.UserNameSource nameSource) throws Exception {
         context.set(context(server));
         broker = new MemoryBroker(
                 2,
@@ -76,7 +76,7 @@ class TlsListenerTest {
                         List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
                         context::get,
                         asked,
-                        loginFrom,
+                        nameSource,
                         versions,
                         handshakes)));
     }
@@ -126,7 +126,7 @@ class TlsListenerTest {
     @SuppressWarnings("deprecation") // applications still use it
     void theJavaClientConnectsWithNioIfTheListenerHasOnlyTls12() throws Exception {
         versions = List.of("TLSv1.2");
-        start(TlsConfig.ClientCertificates.NOT_ASKED, TlsConfig.UserNameSource.COMMON_NAME);
+        start(TlsConfig.ClientCertificates.NONE, TlsConfig.UserNameSource.COMMON_NAME);
         ConnectionFactory factory = factory(null);
         factory.useNio();
         try (Connection connection = factory.newConnection()) {
@@ -136,7 +136,7 @@ class TlsListenerTest {
 
     @Test
     void messagesOfAnySizeArriveAndTheConnectionShowsItsEncryption() throws Exception {
-        start(TlsConfig.ClientCertificates.NOT_ASKED, TlsConfig.UserNameSource.COMMON_NAME);
+        start(TlsConfig.ClientCertificates.NONE, TlsConfig.UserNameSource.COMMON_NAME);
         try (Connection connection = factory(null).newConnection()) {
             Channel channel = connection.createChannel();
             channel.confirmSelect();
@@ -165,7 +165,7 @@ class TlsListenerTest {
                 .rsa2048() // the suites without forward secrecy take a key of RSA
                 .addSanIpAddress(InetAddress.getLoopbackAddress())
                 .buildIssuedBy(authority);
-        start(TlsConfig.ClientCertificates.NOT_ASKED, TlsConfig.UserNameSource.COMMON_NAME);
+        start(TlsConfig.ClientCertificates.NONE, TlsConfig.UserNameSource.COMMON_NAME);
         context.set(context(withRsa));
         assertThat(handshake("TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384")).isTrue();
         assertThat(handshake("TLS_RSA_WITH_AES_256_GCM_SHA384")).isFalse();
@@ -185,7 +185,7 @@ class TlsListenerTest {
 
     @Test
     void aClientMayLogInByTheCommonNameOfItsCertificate() throws Exception {
-        start(TlsConfig.ClientCertificates.WANTED, TlsConfig.UserNameSource.COMMON_NAME);
+        start(TlsConfig.ClientCertificates.OPTIONAL, TlsConfig.UserNameSource.COMMON_NAME);
         define("alice");
         ConnectionFactory factory = factory(client);
         factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);
@@ -203,7 +203,7 @@ class TlsListenerTest {
 
     @Test
     void aClientMayLogInByItsWholeSubjectIfThatIsAUser() throws Exception {
-        start(TlsConfig.ClientCertificates.NEEDED, TlsConfig.UserNameSource.DISTINGUISHED_NAME);
+        start(TlsConfig.ClientCertificates.REQUIRED, TlsConfig.UserNameSource.DISTINGUISHED_NAME);
         ConnectionFactory factory = factory(client);
         factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);
         assertThatThrownBy(factory::newConnection)
@@ -217,7 +217,7 @@ class TlsListenerTest {
 
     @Test
     void externalIsOfferedOnlyToClientsWithACertificate() throws Exception {
-        start(TlsConfig.ClientCertificates.WANTED, TlsConfig.UserNameSource.COMMON_NAME);
+        start(TlsConfig.ClientCertificates.OPTIONAL, TlsConfig.UserNameSource.COMMON_NAME);
         ConnectionFactory without = factory(null);
         without.setSaslConfig(offered -> {
             assertThat(offered).containsExactly("PLAIN", "AMQPLAIN");
@@ -234,7 +234,7 @@ class TlsListenerTest {
 
     @Test
     void clientsWithoutAValidCertificateAreRefusedWhenOneIsRequired() throws Exception {
-        start(TlsConfig.ClientCertificates.NEEDED, TlsConfig.UserNameSource.COMMON_NAME);
+        start(TlsConfig.ClientCertificates.REQUIRED, TlsConfig.UserNameSource.COMMON_NAME);
         X509Bundle other = new CertificateBuilder()
                 .subject("CN=Other CA")
                 .setIsCertificateAuthority(true)
@@ -247,7 +247,7 @@ class TlsListenerTest {
 
     @Test
     void olderVersionsThanTls12AreRefused() throws Exception {
-        start(TlsConfig.ClientCertificates.NOT_ASKED, TlsConfig.UserNameSource.COMMON_NAME);
+        start(TlsConfig.ClientCertificates.NONE, TlsConfig.UserNameSource.COMMON_NAME);
         try (SSLSocket socket = (SSLSocket) context(null)
                 .getSocketFactory()
                 .createSocket(InetAddress.getLoopbackAddress(), broker.server.tlsPort())) {
@@ -265,7 +265,7 @@ class TlsListenerTest {
 
     @Test
     void aNewCertificateIsUsedForNewConnectionsAndOldOnesStayOpen() throws Exception {
-        start(TlsConfig.ClientCertificates.NOT_ASKED, TlsConfig.UserNameSource.COMMON_NAME);
+        start(TlsConfig.ClientCertificates.NONE, TlsConfig.UserNameSource.COMMON_NAME);
         try (Connection old = factory(null).newConnection()) {
             context.set(context(certificate("CN=renewed")));
             try (SSLSocket socket = (SSLSocket) context(null)
@@ -280,7 +280,7 @@ class TlsListenerTest {
 
     @Test
     void plainClientsOnTheTlsPortAndTlsClientsOnThePlainPortAreClosedAtOnce() throws Exception {
-        start(TlsConfig.ClientCertificates.NOT_ASKED, TlsConfig.UserNameSource.COMMON_NAME);
+        start(TlsConfig.ClientCertificates.NONE, TlsConfig.UserNameSource.COMMON_NAME);
         try (RawClient plain = new RawClient(broker.server.tlsPort())) {
             plain.raw("AMQP\0\0\t\u0001".getBytes(StandardCharsets.US_ASCII));
             assertThat(plain.rest()).hasSizeLessThan(20);
@@ -297,7 +297,7 @@ class TlsListenerTest {
 
     @Test
     void aClientThatStartsNoHandshakeIsClosedAfterSomeSeconds() throws Exception {
-        start(TlsConfig.ClientCertificates.NOT_ASKED, TlsConfig.UserNameSource.COMMON_NAME);
+        start(TlsConfig.ClientCertificates.NONE, TlsConfig.UserNameSource.COMMON_NAME);
         try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), broker.server.tlsPort())) {
             silent.setSoTimeout(9_000);
             assertThat(silent.getInputStream().readAllBytes()).hasSizeLessThan(20);

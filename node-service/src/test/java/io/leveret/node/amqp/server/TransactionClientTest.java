@@ -217,7 +217,7 @@ class TransactionClientTest {
     @Test
     void aLargeCommitIsSentInParts() throws Exception {
         channel.txSelect();
-        int count = 2 * PublishWindow.MESSAGES_MAX + 1;
+        int count = 2 * PublishWindow.MAX_MESSAGES + 1;
         for (int i = 0; i < count; i++) {
             publish("" + i);
         }

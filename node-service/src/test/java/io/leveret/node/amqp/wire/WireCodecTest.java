@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class WireCodecTest {
-    private static final int FRAME_MAX = 131_072;
+    private static final int MAX_FRAME = 131_072;
 
     private final List<Object> seen = new ArrayList<>();
     private final FrameSink recorder = new FrameSink() {
@@ -44,7 +44,7 @@ class WireCodecTest {
             seen.add("heartbeat");
         }
     };
-    private final FrameDecoder decoder = new FrameDecoder(recorder, FRAME_MAX);
+    private final FrameDecoder decoder = new FrameDecoder(recorder, MAX_FRAME);
 
     @Test
     void everyMethodIsDecodedAsItWasEncoded() throws ReflectiveOperationException {
@@ -172,11 +172,12 @@ class WireCodecTest {
                     // Sizes are mostly left alone, because otherwise hardly any frame would be read to its end.
                     int at = random.nextInt(8) == 0
                             ? random.nextInt(in.readableBytes())
-                            : FrameType.HEAD_BYTES + random.nextInt(in.readableBytes() - FrameType.OVERHEAD_BYTES);
+                            : FrameType.FRAME_HEADER_BYTES
+                                    + random.nextInt(in.readableBytes() - FrameType.OVERHEAD_BYTES);
                     in.setByte(at, random.nextInt(256));
                 }
             }
-            FrameDecoder fresh = new FrameDecoder(recorder, FRAME_MAX);
+            FrameDecoder fresh = new FrameDecoder(recorder, MAX_FRAME);
             seen.clear();
             try {
                 while (fresh.decodeNext(in)) {
@@ -192,7 +193,7 @@ class WireCodecTest {
 
     private void assertFault(String hex, String text) {
         ByteBuf in = Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(hex));
-        assertThatThrownBy(() -> new FrameDecoder(recorder, FRAME_MAX).decodeNext(in))
+        assertThatThrownBy(() -> new FrameDecoder(recorder, MAX_FRAME).decodeNext(in))
                 .isInstanceOfSatisfying(
                         AmqpException.class, e -> assertThat(e.replyText()).isEqualTo(text));
     }

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * describes.
  */
 public class WireFuzzTest {
-    private static final int FRAME_BYTES_MAX = 1 << 17;
+    private static final int MAX_FRAME_BYTES = 1 << 17;
 
     private static final byte[] TABLE = FieldTableCodec.encode(new TreeMap<>(Map.of(
             "list", List.of(1, 2L, 0.5, true, new BigDecimal("1.5"), new Date(0)),
@@ -69,7 +69,7 @@ public class WireFuzzTest {
         use(header);
         // A client can make any table the arguments of a queue, which go into the metadata log.
         QueueDefinition queue = new QueueDefinition(QueueName.of("/", "q"), true, false, false, table);
-        CommandCodec.encodeReadable(new CommandCodec.Proposal(
+        CommandCodec.encodeAndVerify(new CommandCodec.Proposal(
                 new ProposalId(new NodeName("a"), new UUID(0, 0), 1, 1, 1),
                 new ClusterCommand.Define(new DefinitionChange.DeclareQueue(queue, null))));
     }
@@ -131,8 +131,8 @@ public class WireFuzzTest {
                         assertThat(start + length).isLessThan(body.writerIndex());
                     }
                 },
-                FRAME_BYTES_MAX);
-        for (boolean hasMore = true; hasMore && !decoder.isLost(); ) {
+                MAX_FRAME_BYTES);
+        for (boolean hasMore = true; hasMore && !decoder.isFramingBroken(); ) {
             try {
                 hasMore = decoder.decodeNext(in);
             } catch (AmqpException refused) {

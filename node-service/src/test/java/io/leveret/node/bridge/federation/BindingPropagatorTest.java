@@ -20,7 +20,7 @@ class BindingPropagatorTest {
     }
 
     private static Set<UpstreamBinding> upstream(String cluster, int hopsMax, Map<String, Object> arguments) {
-        return new BindingPropagator(cluster, EVENTS, "A", hopsMax).upstream(List.of(binding(arguments)));
+        return new BindingPropagator(cluster, EVENTS, "A", hopsMax).upstreamBindings(List.of(binding(arguments)));
     }
 
     private static List<?> way(Set<UpstreamBinding> bindings) {

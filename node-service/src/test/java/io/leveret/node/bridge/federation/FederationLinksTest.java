@@ -45,8 +45,8 @@ class FederationLinksTest {
     private Channel upstream;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        node = new ControlFixture(folder);
+    static void start(@TempDir Path directory) throws Exception {
+        node = new ControlFixture(directory);
         node.ask("PUT", "/vhosts/up", "{}");
         ControlFixture.expect(
                 201,

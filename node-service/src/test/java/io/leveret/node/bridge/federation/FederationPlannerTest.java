@@ -142,10 +142,11 @@ class FederationPlannerTest {
         assertThat(after.entrySet())
                 .filteredOn(each -> !Objects.equals(each.getValue(), before.get(each.getKey())))
                 .singleElement()
-                .extracting(each -> each.getValue().from().addresses())
+                .extracting(each -> each.getValue().source().addresses())
                 .asString()
                 .contains("amqp://elsewhere");
-        assertThat(after.values()).allMatch(each -> each.to().addresses().equals(List.of(BrokerAddress.local(VHOST))));
+        assertThat(after.values())
+                .allMatch(each -> each.target().addresses().equals(List.of(BrokerAddress.local(VHOST))));
     }
 
     @Test

@@ -20,11 +20,11 @@ class UpstreamReaderTest {
     private static List<String> faults(String key, Object value) {
         Map<String, Object> changed = new HashMap<>(LEAST);
         changed.put(key, value);
-        return UpstreamReader.faults(parameter(UpstreamReader.UPSTREAM, changed));
+        return UpstreamReader.validate(parameter(UpstreamReader.UPSTREAM, changed));
     }
 
     private static List<String> faultsOfSet(Object value) {
-        return UpstreamReader.faults(parameter(UpstreamReader.SET, value));
+        return UpstreamReader.validate(parameter(UpstreamReader.SET, value));
     }
 
     @Test
@@ -34,12 +34,12 @@ class UpstreamReaderTest {
         assertThat(upstream.prefetch()).isEqualTo(1000);
         assertThat(upstream.reconnectSeconds()).isEqualTo(5);
         assertThat(upstream.ackMode()).isEqualTo(AckMode.ON_CONFIRM);
-        assertThat(upstream.hopsMax()).isEqualTo(1);
+        assertThat(upstream.maxHops()).isEqualTo(1);
         assertThat(upstream.exchange()).isNull();
         assertThat(upstream.queue()).isNull();
         assertThat(upstream.consumerTag()).isEqualTo("federation-link-north");
-        assertThat(upstream.isDeletingQueues()).isTrue();
-        assertThat(upstream.isTrustingUserIds()).isFalse();
+        assertThat(upstream.deletesQueues()).isTrue();
+        assertThat(upstream.trustsUserIds()).isFalse();
     }
 
     @Test
@@ -50,14 +50,14 @@ class UpstreamReaderTest {
                 Map.of("upstream", "north", "exchange", "y", "max-hops", 3),
                 Upstream.LinkUsers.OPERATOR);
         assertThat(upstream.exchange()).isEqualTo("y");
-        assertThat(upstream.hopsMax()).isEqualTo(3);
+        assertThat(upstream.maxHops()).isEqualTo(3);
         assertThat(upstream.addresses()).hasSize(2);
         assertThat(upstream.queueArguments()).containsEntry("x-expires", 1000);
     }
 
     @Test
     void eachWrongValueIsRefused() {
-        assertThat(UpstreamReader.faults(parameter(UpstreamReader.UPSTREAM, Map.of())))
+        assertThat(UpstreamReader.validate(parameter(UpstreamReader.UPSTREAM, Map.of())))
                 .containsExactly("Key \"uri\" not found in north");
         assertThat(faults("uri", "http://north")).hasSize(1);
         assertThat(faults("uri", List.of())).containsExactly("uri must have at least one address");

@@ -12,7 +12,7 @@ class DefinitionChangeFilterTest {
     private static final String BINDING =
             "'bindings':[{'vhost':'/','source':'e','destination':'q','destination_type':'queue','routing_key':'k'}]";
 
-    private final DefinitionChangeFilter later = new DefinitionChangeFilter(DefinitionChangeFilter.ALL);
+    private final DefinitionChangeFilter later = new DefinitionChangeFilter(DefinitionChangeFilter.ALL_KINDS);
 
     /** Single quotes stand for double ones. */
     private static JsonNode file(String... members) {
@@ -20,8 +20,8 @@ class DefinitionChangeFilterTest {
     }
 
     private JsonNode round(JsonNode there, JsonNode here) {
-        JsonNode wanted = later.between(there, here);
-        later.followed(there, List.of());
+        JsonNode wanted = later.selectChanges(there, here);
+        later.completeRound(there, List.of());
         return wanted;
     }
 
@@ -56,7 +56,8 @@ class DefinitionChangeFilterTest {
     @Test
     void whatWasLeftOutIsTriedAgain() {
         JsonNode there = file(BINDING);
-        later.followed(there, later.between(there, file()).path("bindings").values());
+        later.completeRound(
+                there, later.selectChanges(there, file()).path("bindings").values());
         assertThat(round(there, file())).isEqualTo(there);
     }
 

@@ -22,9 +22,9 @@ class MigrationAddressesTest {
                   {"node": "rabbit@a b", "protocol": "amqp", "port": 7675},
                   {"node": "rabbit@c", "protocol": "amqp", "port": "none"}]}""";
 
-        List<String> brokers = other.brokers(new JsonMapper().readTree(overview), host -> true);
+        List<String> brokers = other.amqpAddresses(new JsonMapper().readTree(overview), host -> true);
 
-        assertThat(other.shown()).isEqualTo("http://old_rabbit_1:15672");
+        assertThat(other.baseUrl()).isEqualTo("http://old_rabbit_1:15672");
         assertThat(brokers)
                 .containsExactly("amqp://guest:guest@old_rabbit_1:7672", "amqp://guest:guest@old_rabbit_2:7673");
         for (String each : brokers) {
@@ -37,7 +37,7 @@ class MigrationAddressesTest {
                 {"node": "rabbit@a", "listeners": [
                   {"node": "rabbit@a", "protocol": "amqp", "port": 5672},
                   {"node": "rabbit@a", "protocol": "%s", "port": 5671}]}""".formatted(protocol);
-        return new SourceClusterApi(api).brokers(new JsonMapper().readTree(overview), host -> true);
+        return new SourceClusterApi(api).amqpAddresses(new JsonMapper().readTree(overview), host -> true);
     }
 
     @ParameterizedTest

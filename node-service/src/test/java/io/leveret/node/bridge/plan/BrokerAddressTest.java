@@ -26,7 +26,7 @@ class BrokerAddressTest {
     void thePasswordIsNeverShown() throws InvalidAddressException {
         BrokerAddress address = BrokerAddress.parse("amqps://plain:tin%40whistle@mq.example:5671/office?password=pem");
         assertThat(address.isLocal()).isFalse();
-        assertThat(address.shown()).isEqualTo("amqps://mq.example:5671/office");
+        assertThat(address.redactedUri()).isEqualTo("amqps://mq.example:5671/office");
         assertThat(address).hasToString("amqps://mq.example:5671/office");
         assertThat(address.settings().tls().keyPassword()).isEqualTo("pem");
         assertThat(address.settings() + " " + address.settings().tls()).doesNotContain("whistle", "pem");
@@ -117,7 +117,7 @@ class BrokerAddressTest {
         ClientSettings client = address.settings();
         assertThat(List.of(client.user(), client.password(), client.tls().keyPassword()))
                 .containsOnly(word);
-        assertThat(address.shown()).isEqualTo("amqps://[::1]/my " + word);
+        assertThat(address.redactedUri()).isEqualTo("amqps://[::1]/my " + word);
         assertThat(client.vhost()).isEqualTo("my " + word);
     }
 
@@ -126,7 +126,7 @@ class BrokerAddressTest {
     void theAdviceForAnUnverifiedLinkHoldsWithEveryQuery(String query) throws Exception {
         BrokerAddress address = BrokerAddress.parse("amqps://mq1" + query);
 
-        String advice = BrokerAddress.unverified(Stream.of(address)).orElseThrow();
+        String advice = BrokerAddress.unverifiedTlsWarning(Stream.of(address)).orElseThrow();
         assertThat(advice).contains("Set verify=verify_peer in the URI");
     }
 }

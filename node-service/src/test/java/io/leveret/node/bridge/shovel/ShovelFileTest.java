@@ -16,10 +16,10 @@ class ShovelFileTest {
     private static final String ENDS = "'src-uri':'amqp://','src-queue':'a','dest-uri':'amqp://u:secret@b'";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private List<ShovelDefinition> read(String text) throws Exception {
-        return ShovelFile.read(Files.writeString(folder.resolve("shovels.json"), text.replace('\'', '"')));
+        return ShovelFile.read(Files.writeString(directory.resolve("shovels.json"), text.replace('\'', '"')));
     }
 
     @Test
@@ -60,7 +60,7 @@ class ShovelFileTest {
 
     @Test
     void aMissingFileIsNamed() {
-        assertThatThrownBy(() -> ShovelFile.read(folder.resolve("none.json")))
+        assertThatThrownBy(() -> ShovelFile.read(directory.resolve("none.json")))
                 .hasMessageEndingWith("none.json: the file cannot be read");
     }
 }

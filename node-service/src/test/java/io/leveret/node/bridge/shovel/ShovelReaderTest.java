@@ -22,12 +22,12 @@ class ShovelReaderTest {
     private static List<String> faults(String key, Object value) {
         Map<String, Object> changed = new HashMap<>(LEAST);
         changed.put(key, value);
-        return ShovelReader.faults(parameter(changed));
+        return ShovelReader.validate(parameter(changed));
     }
 
     @Test
     void whatIsMissingIsNamedAsRabbitMqDoes() {
-        assertThat(ShovelReader.faults(parameter(Map.of())))
+        assertThat(ShovelReader.validate(parameter(Map.of())))
                 .containsExactlyInAnyOrder(
                         "Must specify 'src-exchange' or 'src-queue'",
                         "Key \"dest-uri\" not found in bad",
@@ -39,9 +39,9 @@ class ShovelReaderTest {
         ShovelDefinition shovel = ShovelReader.read(parameter(LEAST));
         assertThat(shovel.ackMode()).isEqualTo(AckMode.ON_CONFIRM);
         assertThat(shovel.reconnectSeconds()).isEqualTo(5);
-        assertThat(shovel.from().prefetch()).isEqualTo(1000);
-        assertThat(shovel.from().messagesMax()).isEqualTo(SourceSettings.FOREVER);
-        assertThat(shovel.to().addresses()).hasSize(2);
+        assertThat(shovel.source().prefetch()).isEqualTo(1000);
+        assertThat(shovel.source().messageLimit()).isEqualTo(SourceSettings.UNLIMITED);
+        assertThat(shovel.target().addresses()).hasSize(2);
         assertThat(shovel.isPaused()).isFalse();
     }
 
@@ -52,9 +52,9 @@ class ShovelReaderTest {
         value.put("add-forward-headers", true);
         value.put("delete-after", "queue-length");
         ShovelDefinition shovel = ShovelReader.read(parameter(value));
-        assertThat(shovel.from().prefetch()).isEqualTo(100);
-        assertThat(shovel.from().messagesMax()).isEqualTo(SourceSettings.QUEUE_LENGTH);
-        assertThat(shovel.changes().isNamingShovel()).isTrue();
+        assertThat(shovel.source().prefetch()).isEqualTo(100);
+        assertThat(shovel.source().messageLimit()).isEqualTo(SourceSettings.QUEUE_LENGTH);
+        assertThat(shovel.publishOptions().addsForwardHeaders()).isTrue();
     }
 
     @Test

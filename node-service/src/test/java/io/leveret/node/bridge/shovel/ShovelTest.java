@@ -51,12 +51,12 @@ class ShovelTest {
     private Channel channel;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
+    static void start(@TempDir Path directory) throws Exception {
         SelfSignedTls tls = new SelfSignedTls();
         int tlsPort = FreePorts.choose(1).get(0);
-        node = new ControlFixture(folder, Map.of(), listener -> listener.withTls(tls.on(tlsPort)));
+        node = new ControlFixture(directory, Map.of(), listener -> listener.withTls(tls.on(tlsPort)));
         secure = "amqps://guest:guest@127.0.0.1:" + tlsPort;
-        authority = Files.writeString(folder.resolve("ca.pem"), tls.pem());
+        authority = Files.writeString(directory.resolve("ca.pem"), tls.pem());
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort);
@@ -121,7 +121,7 @@ class ShovelTest {
 
     @Test
     void neitherTheApiNorAShovelPassesOnTheBccThatAQueueKeeps() throws Exception {
-        node.define(FeatureFlags.enabling(Feature.BCC_KEYS.flag()));
+        node.define(FeatureFlags.changeToEnable(Feature.BCC_KEYS.flag()));
         String blind = channel.queueDeclare().getQueue();
         channel.basicPublish(
                 "",

@@ -45,12 +45,13 @@ class ShovelTransformerTest {
         value.put("dest-uri", "amqp://");
         ShovelDefinition shovel =
                 ShovelReader.read(new ParameterDefinition(new VhostName("/"), "shovel", "s", value, null));
-        BridgeEndpoints route = new BridgeEndpoints(
+        BridgeEndpoints bridgeEndpoints = new BridgeEndpoints(
                 "north",
-                shovel.from().addresses().get(0),
+                shovel.source().addresses().get(0),
                 "south",
-                shovel.to().addresses().get(0));
-        return shovel.stamp(route).on(new SourceMessage(1, taken, isRedelivered), 1_700_000_000_999L);
+                shovel.target().addresses().get(0));
+        return shovel.transformer(bridgeEndpoints)
+                .transform(new SourceMessage(1, taken, isRedelivered), 1_700_000_000_999L);
     }
 
     @Test

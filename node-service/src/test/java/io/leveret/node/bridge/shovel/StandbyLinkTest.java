@@ -32,9 +32,9 @@ class StandbyLinkTest {
     private static HttpServer api;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        active = new ControlFixture(folder.resolve("active"));
-        passive = new ControlFixture(folder.resolve("passive"));
+    static void start(@TempDir Path directory) throws Exception {
+        active = new ControlFixture(directory.resolve("active"));
+        passive = new ControlFixture(directory.resolve("passive"));
         api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         api.createContext("/api/definitions", exchange -> {
             byte[] body = active.get("/definitions").body().getBytes(UTF_8);

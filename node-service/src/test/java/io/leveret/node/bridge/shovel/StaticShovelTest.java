@@ -49,18 +49,18 @@ class StaticShovelTest {
         faults.assertNone();
     }
 
-    private static Path file(Path folder, String uri, String... names) throws Exception {
+    private static Path file(Path directory, String uri, String... names) throws Exception {
         List<String> shovels = Stream.of(names)
                 .map(name -> "\"" + name + "\":{\"src-uri\":\"" + uri + "\",\"src-queue\":\"from\",\"dest-uri\":\""
                         + uri + "\",\"dest-queue\":\"to\"}")
                 .toList();
         return Files.writeString(
-                Files.createTempFile(folder, "shovels", ".json"), "{" + String.join(",", shovels) + "}");
+                Files.createTempFile(directory, "shovels", ".json"), "{" + String.join(",", shovels) + "}");
     }
 
     /** The other brokers of these shovels do not answer. That does not matter for the choice of the node. */
-    private void start(Path folder, String node, String... shovels) throws Exception {
-        Path file = file(folder, "amqp://127.0.0.1:1", shovels);
+    private void start(Path directory, String node, String... shovels) throws Exception {
+        Path file = file(directory, "amqp://127.0.0.1:1", shovels);
         SharedMetadata.Node store = metadata.node(new NodeName(node), 1, UUID.randomUUID());
         stores.add(store);
         metadata.apply(new ClusterCommand.NodeUp(store.localNode(), 1, store.storeId(), NodeRole.BROKER, Set.of()));
@@ -71,7 +71,7 @@ class StaticShovelTest {
                         null,
                         Integer.MAX_VALUE,
                         new MessagePool(() -> 2 << 20),
-                        folder,
+                        directory,
                         loops.next(),
                         new SystemClock(),
                         new SecureRandomness()),
@@ -82,7 +82,7 @@ class StaticShovelTest {
 
     private List<String> runners(String shovel) {
         return nodes.keySet().stream()
-                .filter(node -> nodes.get(node).here().stream()
+                .filter(node -> nodes.get(node).localBridges().stream()
                         .anyMatch(each -> each.task().endsWith("\0" + shovel)))
                 .toList();
     }
@@ -93,10 +93,10 @@ class StaticShovelTest {
     }
 
     @Test
-    void oneOfTheNodesThatKnowAShovelRunsIt(@TempDir Path folder) throws Exception {
-        start(folder, "a@h", "everywhere");
-        start(folder, "b@h", "everywhere", "only-b");
-        start(folder, "c@h");
+    void oneOfTheNodesThatKnowAShovelRunsIt(@TempDir Path directory) throws Exception {
+        start(directory, "a@h", "everywhere");
+        start(directory, "b@h", "everywhere", "only-b");
+        start(directory, "c@h");
         await().atMost(SOON).untilAsserted(() -> {
             assertThat(runners("everywhere")).hasSize(1);
             assertThat(runners("only-b")).containsExactly("b@h");
@@ -113,10 +113,10 @@ class StaticShovelTest {
     }
 
     @Test
-    void theApiShowsAStaticShovelAndDoesNotChangeIt(@TempDir Path folder) throws Exception {
-        Path file = file(folder, "amqp://", "fixed");
+    void theApiShowsAStaticShovelAndDoesNotChangeIt(@TempDir Path directory) throws Exception {
+        Path file = file(directory, "amqp://", "fixed");
         String path = "/parameters/shovel/%2F/fixed";
-        try (ControlFixture node = new ControlFixture(folder, Map.of("LEVERET_SHOVELS", file.toString()))) {
+        try (ControlFixture node = new ControlFixture(directory, Map.of("LEVERET_SHOVELS", file.toString()))) {
             await().atMost(SOON)
                     .untilAsserted(() -> assertThat(node.get("/shovels").body())
                             .contains("\"type\":\"static\"", "\"state\":\"running\"", file + " on rabbit1@localhost")
@@ -129,9 +129,9 @@ class StaticShovelTest {
     }
 
     @Test
-    void aShovelOfAdvancedConfigDeclaresWhatItNeedsAtBothEnds(@TempDir Path folder) throws Exception {
-        try (ControlFixture other = new ControlFixture(Files.createDirectory(folder.resolve("other")))) {
-            Files.writeString(folder.resolve("advanced.config"), """
+    void aShovelOfAdvancedConfigDeclaresWhatItNeedsAtBothEnds(@TempDir Path directory) throws Exception {
+        try (ControlFixture other = new ControlFixture(Files.createDirectory(directory.resolve("other")))) {
+            Files.writeString(directory.resolve("advanced.config"), """
                     [{rabbitmq_shovel, [{shovels, [{copy, [
                       {source, [{protocol, amqp091}, {uris, ["amqp://guest:guest@127.0.0.1:%d"]}, {queue, <<>>},
                                 {declarations, [{'exchange.declare', [{exchange, <<"in">>}, {type, <<"topic">>}, durable]},
@@ -145,10 +145,10 @@ class StaticShovelTest {
                                      {publish_fields, [{exchange, <<"out">>}, {routing_key, <<"k">>}]}]},
                       {ack_mode, on_confirm}, {reconnect_delay, 0.5}]}]}]}].
                     """.formatted(other.amqpPort));
-            String shovels = RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", folder.toString()), "localhost")
+            String shovels = RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", directory.toString()), "localhost")
                     .environment()
                     .get("LEVERET_SHOVELS");
-            try (ControlFixture node = new ControlFixture(folder, Map.of("LEVERET_SHOVELS", shovels))) {
+            try (ControlFixture node = new ControlFixture(directory, Map.of("LEVERET_SHOVELS", shovels))) {
                 String message =
                         "{\"routing_key\":\"a.b\",\"payload\":\"hare\",\"payload_encoding\":\"string\",\"properties\":{}}";
                 await().atMost(SOON)
@@ -170,7 +170,7 @@ class StaticShovelTest {
                             .as("the deleted exchange is declared again")
                             .contains("\"payload\":\"leveret\"");
                 });
-                node.scope().bridges().close();
+                node.context().bridges().close();
             }
         }
     }

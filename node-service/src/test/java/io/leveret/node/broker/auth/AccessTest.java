@@ -54,14 +54,14 @@ class AccessTest {
 
     private boolean allows(UserName user, Permission permission, QueueName queue) {
         return permissions
-                .rights(user)
-                .known(AccessCheck.resource(AccessCheck.Kind.QUEUE, queue.vhost(), queue.value(), permission));
+                .authorizerFor(user)
+                .checkLocally(AccessCheck.resource(AccessCheck.Kind.QUEUE, queue.vhost(), queue.value(), permission));
     }
 
     private boolean allows(UserName user, Permission permission, ExchangeName name) {
         return permissions
-                .rights(user)
-                .known(AccessCheck.resource(AccessCheck.Kind.EXCHANGE, name.vhost(), name.value(), permission));
+                .authorizerFor(user)
+                .checkLocally(AccessCheck.resource(AccessCheck.Kind.EXCHANGE, name.vhost(), name.value(), permission));
     }
 
     private Login logIn(String user, String password, InetAddress from) {
@@ -124,10 +124,10 @@ class AccessTest {
 
     @Test
     void patternsMatchAnywhereAndAnEmptyOneAllowsNothing() {
-        assertThat(permissions.mayEnter(RO, ROOT)).isFalse();
+        assertThat(permissions.hasVhostAccess(RO, ROOT)).isFalse();
         assertThat(allows(RO, Permission.READ, QueueName.of("/", "q"))).isFalse();
         permit("", "^amq\\.default$", "q");
-        assertThat(permissions.mayEnter(RO, ROOT)).isTrue();
+        assertThat(permissions.hasVhostAccess(RO, ROOT)).isTrue();
         assertThat(allows(RO, Permission.READ, QueueName.of("/", "a-q-z"))).isTrue();
         assertThat(allows(RO, Permission.READ, QueueName.of("/", "other"))).isFalse();
         assertThat(allows(RO, Permission.CONFIGURE, QueueName.of("/", "q"))).isFalse();
@@ -243,7 +243,7 @@ class AccessTest {
                 checked++;
             }
         }
-        assertThat(checked).isEqualTo(LoginThrottle.PACED_FAILURES + LoginThrottle.CHECKS_PER_SECOND);
+        assertThat(checked).isEqualTo(LoginThrottle.RATE_LIMIT_THRESHOLD + LoginThrottle.CHECKS_PER_SECOND);
         assertThat(logIn("ro", "ro", HERE)).isNotNull();
         clock.advanceNanos(TimeUnit.SECONDS.toNanos(1));
         assertThat(logIn("ro", "ro", elsewhere)).isNotNull();
@@ -276,9 +276,9 @@ class AccessTest {
             assertThat(allows(new UserName("u" + i % 60), Permission.READ, new QueueName(ROOT, "q" + i)))
                     .isTrue();
         }
-        assertThat(permissions.remembered()).isBetween(1, 50_000);
+        assertThat(permissions.cachedDecisionCount()).isBetween(1, 50_000);
 
         definitions.agree(new DefinitionChange.DeleteVhost(ROOT));
-        assertThat(permissions.remembered()).isZero();
+        assertThat(permissions.cachedDecisionCount()).isZero();
     }
 }

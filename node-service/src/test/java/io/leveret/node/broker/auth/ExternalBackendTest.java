@@ -78,17 +78,17 @@ class ExternalBackendTest {
         }
 
         @Override
-        public Authorizer rights(Account account) {
+        public Authorizer authorizerFor(Account account) {
             return this;
         }
 
         @Override
-        public Boolean known(AccessCheck question) {
+        public Boolean checkLocally(AccessCheck accessCheck) {
             return null;
         }
 
         @Override
-        public CompletionStage<Boolean> ask(AccessCheck question, Consumer<String> notes) {
+        public CompletionStage<Boolean> checkRemotely(AccessCheck accessCheck, Consumer<String> notes) {
             requests++;
             return answer(() -> allows);
         }
@@ -128,11 +128,11 @@ class ExternalBackendTest {
     }
 
     private PermissionChecker rights(String user, String password) {
-        return authenticator.rightsOf(logIn(user, password).getNow(null));
+        return authenticator.checkerFor(logIn(user, password).getNow(null));
     }
 
     private String fault() {
-        return authenticator.externalBackends().get(0).fault();
+        return authenticator.externalBackends().get(0).failureReason();
     }
 
     /** The first request times out, and so does the probe after it. */
@@ -148,7 +148,8 @@ class ExternalBackendTest {
         start(false, "internal", "ldap");
         assertThat(rights("ann", "internal").tags()).containsExactly("administrator");
         assertThat(rights("ann", "ldap").tags()).containsExactly("monitoring");
-        assertThatThrownBy(() -> rights("ann", "ldap").administer("it")).isInstanceOf(AccessRefusedException.class);
+        assertThatThrownBy(() -> rights("ann", "ldap").checkAdministrator("it"))
+                .isInstanceOf(AccessRefusedException.class);
         assertThat(logIn("ann", "other")).isCompletedWithValue(null);
     }
 
@@ -156,7 +157,8 @@ class ExternalBackendTest {
     void aSplitEntryNeedsBothBackendsAndAddsTheirTags() {
         start(false, "ldap+internal");
         assertThat(rights("ann", "ldap").tags()).containsExactly("monitoring", "administrator");
-        assertThatThrownBy(() -> rights("ann", "ldap").readQueue(QUEUE)).isInstanceOf(AccessRefusedException.class);
+        assertThatThrownBy(() -> rights("ann", "ldap").checkReadQueue(QUEUE))
+                .isInstanceOf(AccessRefusedException.class);
         assertThat(logIn("ann", "internal")).isCompletedWithValue(null);
         assertThat(logIn("bob", "ldap")).isCompletedWithValue(null);
     }
@@ -190,13 +192,14 @@ class ExternalBackendTest {
     void theCacheKeepsGrantsForItsTimeAndNoRefusals() {
         start(true, "ldap");
         for (int i = 0; i < 3; i++) {
-            rights("bob", "ldap").readQueue(QUEUE);
+            rights("bob", "ldap").checkReadQueue(QUEUE);
             assertThat(logIn("bob", "other")).isCompletedWithValue(null);
         }
         assertThat(directory.requests).isEqualTo(2 + 3);
         clock.advanceMillis(15_000);
         directory.allows = false;
-        assertThatThrownBy(() -> rights("bob", "ldap").readQueue(QUEUE)).isInstanceOf(AccessRefusedException.class);
+        assertThatThrownBy(() -> rights("bob", "ldap").checkReadQueue(QUEUE))
+                .isInstanceOf(AccessRefusedException.class);
     }
 
     @Test
@@ -259,24 +262,24 @@ class ExternalBackendTest {
     void aBusyClientNeverWaitsAgainAndLosesARevokedRight() {
         start(false, "ldap");
         PermissionChecker rights = rights("bob", "ldap");
-        rights.readQueue(QUEUE);
+        rights.checkReadQueue(QUEUE);
         directory.isFrozen = true;
         directory.allows = false;
         for (int second = 0; second < 5; second++) {
             clock.advanceMillis(1_000);
-            rights.readQueue(QUEUE);
+            rights.checkReadQueue(QUEUE);
         }
         directory.answerAll();
-        assertThatThrownBy(() -> rights.readQueue(QUEUE)).isInstanceOf(AccessRefusedException.class);
+        assertThatThrownBy(() -> rights.checkReadQueue(QUEUE)).isInstanceOf(AccessRefusedException.class);
     }
 
     @Test
     void anIdleClientAsksAgainAndHearsOfTheOutage() {
         start(false, "ldap");
         PermissionChecker rights = rights("bob", "ldap");
-        rights.readQueue(QUEUE);
+        rights.checkReadQueue(QUEUE);
         outage();
-        assertThatThrownBy(() -> rights.readQueue(QUEUE))
+        assertThatThrownBy(() -> rights.checkReadQueue(QUEUE))
                 .isInstanceOf(AccessRefusedException.class)
                 .hasMessageContaining("backend 'ldap' is unavailable");
     }
@@ -286,7 +289,7 @@ class ExternalBackendTest {
         start(false, "ldap");
         PermissionChecker rights = rights("bob", "ldap");
         directory.isFrozen = true;
-        Runnable command = () -> rights.declareQueue(QUEUE, Map.of("x-dead-letter-exchange", "x"));
+        Runnable command = () -> rights.checkDeclareQueue(QUEUE, Map.of("x-dead-letter-exchange", "x"));
         for (int question = 0; question < 3; question++) {
             assertThatThrownBy(command::run).isInstanceOf(AuthorizationPendingException.class);
             clock.advanceMillis(4_000);

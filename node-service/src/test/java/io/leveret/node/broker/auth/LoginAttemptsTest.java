@@ -11,10 +11,10 @@ class LoginAttemptsTest {
 
     @Test
     void attemptsAreCountedByProtocolAndBySource() {
-        attempts.count(LoginAttempts.AMQP, here, "guest", true);
-        attempts.count(LoginAttempts.AMQP, here, "guest", false);
-        attempts.count(LoginAttempts.AMQP, here, "other", false);
-        attempts.count(LoginAttempts.HTTP, here, "guest", true);
+        attempts.recordAttempt(LoginAttempts.AMQP, here, "guest", true);
+        attempts.recordAttempt(LoginAttempts.AMQP, here, "guest", false);
+        attempts.recordAttempt(LoginAttempts.AMQP, here, "other", false);
+        attempts.recordAttempt(LoginAttempts.HTTP, here, "guest", true);
 
         assertThat(attempts.protocols())
                 .containsExactly(
@@ -32,14 +32,14 @@ class LoginAttemptsTest {
 
     @Test
     void onlyTheLatestSourcesAreKeptAndLongNamesAreCut() {
-        attempts.count(LoginAttempts.AMQP, here, "first", true);
-        for (int i = 0; i < LoginAttempts.SOURCES_MAX; i++) {
-            attempts.count(LoginAttempts.AMQP, here, "u" + i + "x".repeat(1_000), false);
+        attempts.recordAttempt(LoginAttempts.AMQP, here, "first", true);
+        for (int i = 0; i < LoginAttempts.MAX_SOURCES; i++) {
+            attempts.recordAttempt(LoginAttempts.AMQP, here, "u" + i + "x".repeat(1_000), false);
         }
         assertThat(attempts.sources())
-                .hasSize(LoginAttempts.SOURCES_MAX)
+                .hasSize(LoginAttempts.MAX_SOURCES)
                 .noneMatch(row -> "first".equals(row.user()))
                 .allMatch(row -> row.user().length() <= 255);
-        assertThat(attempts.protocols().get(0).failed()).isEqualTo(LoginAttempts.SOURCES_MAX);
+        assertThat(attempts.protocols().get(0).failed()).isEqualTo(LoginAttempts.MAX_SOURCES);
     }
 }

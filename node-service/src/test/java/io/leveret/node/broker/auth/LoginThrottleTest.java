@@ -21,7 +21,7 @@ class LoginThrottleTest {
     }
 
     private long failed(String user, InetAddress from) {
-        throttle.failed(user, from, now);
+        throttle.recordFailure(user, from, now);
         return throttle.delayNanos(user, from, now);
     }
 
@@ -36,10 +36,10 @@ class LoginThrottleTest {
         for (int i = 0; i < LoginThrottle.FREE_FAILURES; i++) {
             assertThat(failed("u", address(1))).isZero();
         }
-        assertThat(failed("u", address(1))).isEqualTo(LoginThrottle.STEP_NANOS);
-        assertThat(failed("u", address(1))).isEqualTo(2 * LoginThrottle.STEP_NANOS);
+        assertThat(failed("u", address(1))).isEqualTo(LoginThrottle.DELAY_STEP_NANOS);
+        assertThat(failed("u", address(1))).isEqualTo(2 * LoginThrottle.DELAY_STEP_NANOS);
         fail("u", 100);
-        assertThat(failed("u", address(1))).isEqualTo(LoginThrottle.EXTRA_NANOS_MAX);
+        assertThat(failed("u", address(1))).isEqualTo(LoginThrottle.MAX_EXTRA_DELAY_NANOS);
         assertThat(failed("u", address(2))).as("another address").isZero();
         assertThat(failed("other", address(1))).as("another user").isZero();
     }
@@ -47,8 +47,8 @@ class LoginThrottleTest {
     @Test
     void whatIsLongAgoIsForgiven() {
         fail("u", LoginThrottle.FREE_FAILURES + 2);
-        now += 2 * LoginThrottle.FORGIVEN_NANOS;
-        assertThat(failed("u", address(1))).isEqualTo(LoginThrottle.STEP_NANOS);
+        now += 2 * LoginThrottle.FAILURE_DECAY_NANOS;
+        assertThat(failed("u", address(1))).isEqualTo(LoginThrottle.DELAY_STEP_NANOS);
         now += TimeUnit.HOURS.toNanos(1);
         for (int i = 0; i < LoginThrottle.FREE_FAILURES; i++) {
             assertThat(failed("u", address(1))).isZero();
@@ -57,58 +57,60 @@ class LoginThrottleTest {
 
     @Test
     void whoTriesManyNamesIsSlowedDownToo() {
-        for (int i = 0; i < LoginThrottle.FREE_FAILURES_OF_ADDRESS; i++) {
+        for (int i = 0; i < LoginThrottle.FREE_FAILURES_PER_ADDRESS; i++) {
             assertThat(failed("u" + i, address(1))).isZero();
         }
-        assertThat(failed("one more", address(1))).isEqualTo(LoginThrottle.STEP_NANOS);
+        assertThat(failed("one more", address(1))).isEqualTo(LoginThrottle.DELAY_STEP_NANOS);
         assertThat(failed("one more", address(2))).isZero();
     }
 
     @Test
     void aGuesserGetsSoManyPasswordsCheckedOverAnyNumberOfConnections() {
-        fail("u", LoginThrottle.PACED_FAILURES);
+        fail("u", LoginThrottle.RATE_LIMIT_THRESHOLD);
         int checked = 0;
         for (int i = 0; i < 100_000; i++) {
             now += TimeUnit.MICROSECONDS.toNanos(100);
-            if (throttle.mayTry("u", address(1), now)) {
+            if (throttle.tryAcquireCheck("u", address(1), now)) {
                 checked++;
-                throttle.failed("u", address(1), now);
+                throttle.recordFailure("u", address(1), now);
             }
         }
         assertThat(checked).isBetween(10 * LoginThrottle.CHECKS_PER_SECOND, 12 * LoginThrottle.CHECKS_PER_SECOND);
-        assertThat(throttle.mayTry("other", address(1), now)).isTrue();
-        assertThat(throttle.mayTry("u", address(2), now)).isTrue();
+        assertThat(throttle.tryAcquireCheck("other", address(1), now)).isTrue();
+        assertThat(throttle.tryAcquireCheck("u", address(2), now)).isTrue();
     }
 
     @Test
     void whoHasLoggedInFromThereBeforeIsNotLockedOutByAGuesser() {
-        throttle.succeeded("u", address(1));
+        throttle.recordSuccess("u", address(1));
         fail("u", 10_000);
         for (int i = 0; i < 10_000; i++) {
-            assertThat(throttle.mayTry("u", address(1), now)).isTrue();
+            assertThat(throttle.tryAcquireCheck("u", address(1), now)).isTrue();
         }
     }
 
     @Test
     void anAddressHasSoManyPlacesToWait() {
-        for (int i = 0; i < LoginThrottle.HELD_PER_ADDRESS_MAX; i++) {
-            assertThat(throttle.hold(address(1))).isTrue();
+        for (int i = 0; i < LoginThrottle.MAX_DELAYED_PER_ADDRESS; i++) {
+            assertThat(throttle.tryReserveSlot(address(1))).isTrue();
         }
-        assertThat(throttle.hold(address(1))).isFalse();
-        assertThat(throttle.hold(address(2))).isTrue();
-        throttle.release(address(1));
-        assertThat(throttle.hold(address(1))).isTrue();
+        assertThat(throttle.tryReserveSlot(address(1))).isFalse();
+        assertThat(throttle.tryReserveSlot(address(2))).isTrue();
+        throttle.releaseSlot(address(1));
+        assertThat(throttle.tryReserveSlot(address(1))).isTrue();
     }
 
     @Test
     void allAddressesTogetherHaveSoManyPlaces() {
-        for (int i = 0; i < LoginThrottle.HELD_MAX; i++) {
-            assertThat(throttle.hold(address(i))).isTrue();
+        for (int i = 0; i < LoginThrottle.MAX_DELAYED_CONNECTIONS; i++) {
+            assertThat(throttle.tryReserveSlot(address(i))).isTrue();
         }
-        assertThat(throttle.hold(address(LoginThrottle.HELD_MAX))).isFalse();
-        assertThat(throttle.held()).isEqualTo(LoginThrottle.HELD_MAX);
-        throttle.release(address(0));
-        assertThat(throttle.hold(address(LoginThrottle.HELD_MAX))).isTrue();
+        assertThat(throttle.tryReserveSlot(address(LoginThrottle.MAX_DELAYED_CONNECTIONS)))
+                .isFalse();
+        assertThat(throttle.delayedCount()).isEqualTo(LoginThrottle.MAX_DELAYED_CONNECTIONS);
+        throttle.releaseSlot(address(0));
+        assertThat(throttle.tryReserveSlot(address(LoginThrottle.MAX_DELAYED_CONNECTIONS)))
+                .isTrue();
     }
 
     @Test
@@ -116,19 +118,20 @@ class LoginThrottleTest {
         for (int i = 0; i < LoginThrottle.FREE_FAILURES; i++) {
             failed("u", InetAddress.getByName("2001:db8:0:1::" + Integer.toHexString(i)));
         }
-        assertThat(failed("u", InetAddress.getByName("2001:db8:0:1:ffff::1"))).isEqualTo(LoginThrottle.STEP_NANOS);
+        assertThat(failed("u", InetAddress.getByName("2001:db8:0:1:ffff::1")))
+                .isEqualTo(LoginThrottle.DELAY_STEP_NANOS);
         assertThat(failed("u", InetAddress.getByName("2001:db8:0:2::1"))).isZero();
     }
 
     @Test
     void onlyTheLastSourcesAreRememberedAndFailuresForgetNoSuccess() {
-        throttle.succeeded("u", address(1));
-        fail("u", LoginThrottle.PACED_FAILURES);
-        for (int i = 0; i < LoginThrottle.SOURCES_MAX; i++) {
-            throttle.failed("name " + i, address(2), now);
+        throttle.recordSuccess("u", address(1));
+        fail("u", LoginThrottle.RATE_LIMIT_THRESHOLD);
+        for (int i = 0; i < LoginThrottle.MAX_SOURCES; i++) {
+            throttle.recordFailure("name " + i, address(2), now);
         }
         assertThat(throttle.delayNanos("u", address(1), now)).isZero();
         fail("u", 10_000);
-        assertThat(throttle.mayTry("u", address(1), now)).isTrue();
+        assertThat(throttle.tryAcquireCheck("u", address(1), now)).isTrue();
     }
 }

@@ -178,7 +178,7 @@ class CodecTest {
     }
 
     @Test
-    void damagedBytesThrowOnlyTheExpectedException() {
+    void corruptBytesThrowOnlyTheExpectedException() {
         long seed = SourceHash.value();
         Random random = new Random(seed);
         List<byte[]> samples =
@@ -203,10 +203,10 @@ class CodecTest {
     void theChecksumDetectsAFlippedBit() {
         RecordWriter out = new RecordWriter();
         out.putText("text");
-        byte[] sealed = out.sealed();
-        assertThat(RecordReader.ofSealed(sealed).getText()).isEqualTo("text");
+        byte[] sealed = out.finishWithChecksum();
+        assertThat(RecordReader.ofChecksummed(sealed).getText()).isEqualTo("text");
         sealed[2] ^= 1;
-        assertThatThrownBy(() -> RecordReader.ofSealed(sealed)).isInstanceOf(CodecException.class);
+        assertThatThrownBy(() -> RecordReader.ofChecksummed(sealed)).isInstanceOf(CodecException.class);
     }
 
     @Test
@@ -221,7 +221,7 @@ class CodecTest {
         RecordWriter out = new RecordWriter();
         for (int i = 0; i < 131; i++) {
             out.putByte(13);
-            out.putVar(1);
+            out.putVarint(1);
         }
         out.putByte(0);
         assertThatThrownBy(() -> FieldValueCodec.read(new RecordReader(out.toByteArray())))

@@ -74,7 +74,7 @@ public final class InMemoryDefinitions implements Definitions {
         agreed = result.image();
         if (!isBehind) {
             applied = agreed;
-            listeners.forEach(listener -> listener.changed(result.delta(), applied));
+            listeners.forEach(listener -> listener.onChanged(result.delta(), applied));
         }
         return result.outcome();
     }
@@ -99,7 +99,7 @@ public final class InMemoryDefinitions implements Definitions {
     }
 
     @Override
-    public synchronized CompletionStage<DefinitionsImage> upToDate() {
+    public synchronized CompletionStage<DefinitionsImage> fetchLatest() {
         if (isUnavailable) {
             return CompletableFuture.failedFuture(new DefinitionsUnavailableException("no majority"));
         }

@@ -120,8 +120,8 @@ class InternalStateTest {
 
     @Test
     void aQueueThatAClientHasMarkedAsADelayQueueObeysPoliciesAndKeepsItsMirrors() {
-        QueueDefinition marked =
-                new QueueDefinition(new QueueName(V, "marked"), true, false, false, Map.of(DelayQueue.MARK, true));
+        QueueDefinition marked = new QueueDefinition(
+                new QueueName(V, "marked"), true, false, false, Map.of(DelayQueue.MARKER_ARGUMENT, true));
         PolicyDefinition cap = new PolicyDefinition(V, "cap", "", ApplyTo.ALL, 0, Map.of("max-length", 1L));
 
         EffectivePolicy policy = new PolicyMatcher(List.of(), List.of(cap)).forQueue(marked);
@@ -154,10 +154,12 @@ class InternalStateTest {
     void anyValueThatAUserHasStoredUnderAReservedNameCanBeRead() {
         for (Object odd :
                 List.of(5, "", List.of(1), Map.of("held", List.of(1), "boot", "x", "author", "x".repeat(300)))) {
-            assertThat(InternalStateCodec.global("leveret-feature:", odd)).isInstanceOf(SetFeatureFlag.class);
-            assertThat(InternalStateCodec.global("leveret-release:", odd)).isInstanceOf(SetRelease.class);
-            assertThat(InternalStateCodec.global("leveret-migration", odd)).isInstanceOf(SetMigration.class);
-            assertThat(InternalStateCodec.put(new ParameterDefinition(V, "vhost-settings", "settings", odd, null)))
+            assertThat(InternalStateCodec.decodeGlobal("leveret-feature:", odd)).isInstanceOf(SetFeatureFlag.class);
+            assertThat(InternalStateCodec.decodeGlobal("leveret-release:", odd)).isInstanceOf(SetRelease.class);
+            assertThat(InternalStateCodec.decodeGlobal("leveret-migration", odd))
+                    .isInstanceOf(SetMigration.class);
+            assertThat(InternalStateCodec.decodePut(
+                            new ParameterDefinition(V, "vhost-settings", "settings", odd, null)))
                     .isInstanceOf(SetVhostSettings.class);
         }
     }

@@ -57,7 +57,7 @@ class PolicyChangesTest {
         assertThat(PolicyDifference.between(before.policies(VHOST), image.policies(VHOST))
                         .added())
                 .hasSize(1);
-        assertThat(PolicyMatcher.queuesAffected(before, image, VHOST))
+        assertThat(PolicyMatcher.affectedQueues(before, image, VHOST))
                 .map(queue -> queue.name().value())
                 .containsExactly("q3", "q7");
     }
@@ -82,7 +82,7 @@ class PolicyChangesTest {
                         .get(random.nextInt(4)));
             }
 
-            List<QueueDefinition> affected = PolicyMatcher.queuesAffected(before, image, VHOST);
+            List<QueueDefinition> affected = PolicyMatcher.affectedQueues(before, image, VHOST);
             for (QueueDefinition queue : image.queues(VHOST).values()) {
                 assertThat(matchers.forQueue(image, queue)).isEqualTo(evaluated(image, queue));
                 if (!affected.contains(queue)) {

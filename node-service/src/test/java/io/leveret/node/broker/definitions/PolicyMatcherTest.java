@@ -42,7 +42,7 @@ class PolicyMatcherTest {
                         policy("c", "", ApplyTo.CLASSIC_QUEUES, 0, keys),
                         policy("q", "", ApplyTo.QUORUM_QUEUES, 0, keys)),
                 List.of());
-        assertThat(matcher.matchingQueue(queue("x", "classic")))
+        assertThat(matcher.matchingPolicies(queue("x", "classic")))
                 .extracting(PolicyDefinition::name)
                 .containsExactly("c");
         assertThat(matcher.forQueue(queue("x", "quorum")).policy()).isEqualTo("q");
@@ -55,7 +55,7 @@ class PolicyMatcherTest {
         PolicyMatcher matcher = new PolicyMatcher(
                 List.of(policy("z", 5, definition), policy("b", 7, definition), policy("a", 7, definition)), List.of());
         assertThat(matcher.forQueue("q1").policy()).isEqualTo("a");
-        assertThat(matcher.matchingQueue(queue("q1", "classic")))
+        assertThat(matcher.matchingPolicies(queue("q1", "classic")))
                 .extracting(PolicyDefinition::name)
                 .containsExactly("a", "b", "z");
         assertThat(matcher.forQueue("other")).isEqualTo(EffectivePolicy.NONE);
@@ -101,8 +101,8 @@ class PolicyMatcherTest {
                 List.of());
         assertThat(matcher.forQueue("x").policy()).isEqualTo("q");
         assertThat(matcher.forExchange("x").policy()).isEqualTo("e");
-        assertThat(matcher.forExchange("x").text("alternate-exchange")).isEqualTo("ae");
-        assertThat(matcher.matchingQueue(queue("x", "classic")))
+        assertThat(matcher.forExchange("x").stringValue("alternate-exchange")).isEqualTo("ae");
+        assertThat(matcher.matchingPolicies(queue("x", "classic")))
                 .extracting(PolicyDefinition::name)
                 .containsExactly("q");
     }
@@ -148,10 +148,10 @@ class PolicyMatcherTest {
     @Test
     void otherKeysOfTheOperatorPolicyReplaceThoseOfTheUserPolicy() {
         assertThat(merged(Map.of("overflow", "drop-head"), Map.of("overflow", "reject-publish"))
-                        .text("overflow"))
+                        .stringValue("overflow"))
                 .isEqualTo("reject-publish");
         assertThat(merged(Map.of("queue-version", 1L), Map.of("queue-version", 2L))
-                        .text("queue-version"))
+                        .stringValue("queue-version"))
                 .isNull();
     }
 

@@ -34,10 +34,10 @@ class ClientEventsTest {
     }
 
     @Test
-    void loginsConnectionsChannelsAndConsumersCauseEvents(@TempDir Path folder) throws Exception {
+    void loginsConnectionsChannelsAndConsumersCauseEvents(@TempDir Path directory) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
-        try (ControlFixture node = new ControlFixture(folder)) {
+        try (ControlFixture node = new ControlFixture(directory)) {
             factory.setPort(node.amqpPort);
             try (Connection watching = factory.newConnection()) {
                 Channel watcher = watching.createChannel();

@@ -48,7 +48,7 @@ class DefinitionEventsTest {
                 .isFalse();
         AuthoredChange authored = new AuthoredChange("ann", applied.delta(), image, applied.image());
         image = applied.image();
-        return DefinitionEvents.of(authored).stream()
+        return DefinitionEvents.eventsFor(authored).stream()
                 .map(DefinitionEventsTest::shown)
                 .toList();
     }
@@ -179,13 +179,13 @@ class DefinitionEventsTest {
                 new DefinitionChange.PutVhost(new VhostDefinition(V, "", List.of())).applyTo(DefinitionsImage.EMPTY);
         AuthoredChange change = new AuthoredChange("ann", applied.delta(), DefinitionsImage.EMPTY, applied.image());
         definitions.agree(new DefinitionChange.PutVhost(new VhostDefinition(main, "", List.of())));
-        changes.changed(change);
+        changes.onChanged(change);
         assertThat(waiting).as("nothing is bound").isEmpty();
 
         definitions.agree(new DefinitionChange.Bind(new BindingDefinition(
                 PredeclaredExchanges.EVENTS, new Destination(Kind.EXCHANGE, "amq.fanout"), "#", Map.of())));
-        changes.changed(change);
-        changes.changed(change);
+        changes.onChanged(change);
+        changes.onChanged(change);
         waiting.forEach(Runnable::run);
         assertThat(published).hasSize(8);
         MessageProperties properties = MessageProperties.of(published.get(0));

@@ -41,10 +41,10 @@ class FirehoseTest {
     }
 
     @Test
-    void tracingCopiesWhatIsPublishedAndDelivered(@TempDir Path folder) throws Exception {
+    void tracingCopiesWhatIsPublishedAndDelivered(@TempDir Path directory) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
-        try (ControlFixture node = new ControlFixture(folder)) {
+        try (ControlFixture node = new ControlFixture(directory)) {
             factory.setPort(node.amqpPort);
             try (Connection connection = factory.newConnection()) {
                 Channel watcher = connection.createChannel();
@@ -84,7 +84,7 @@ class FirehoseTest {
                         "",
                         properties
                                 .builder()
-                                .headers(nested(FieldTableCodec.DEPTH_MAX))
+                                .headers(nested(FieldTableCodec.MAX_DEPTH))
                                 .build(),
                         "body".getBytes());
                 assertThat(next(("publish." + longest).substring(0, 255))).containsEntry("properties", "{}");
@@ -97,8 +97,8 @@ class FirehoseTest {
     }
 
     @Test
-    void durableQueuesGetTheDefaultTypeOfTheirVhost(@TempDir Path folder) throws Exception {
-        try (ControlFixture node = new ControlFixture(folder)) {
+    void durableQueuesGetTheDefaultTypeOfTheirVhost(@TempDir Path directory) throws Exception {
+        try (ControlFixture node = new ControlFixture(directory)) {
             ControlFixture.expect(204, node.ask("PUT", "/vhosts/%2F", "{\"default_queue_type\":\"quorum\"}"));
             ControlFixture.expect(
                     400,

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class DelayedExchangeTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final BlockingQueue<Delivery> got = new LinkedBlockingQueue<>();
     private ControlFixture node;
@@ -34,7 +34,7 @@ class DelayedExchangeTest {
 
     @BeforeEach
     void start() throws Exception {
-        node = new ControlFixture(folder);
+        node = new ControlFixture(directory);
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort);

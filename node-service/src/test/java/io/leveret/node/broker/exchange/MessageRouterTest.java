@@ -126,7 +126,7 @@ class MessageRouterTest {
             assertThat(queues("t", key))
                     .as("seed %d, key '%s', patterns %s", seed, key, distinct)
                     .isEqualTo(distinct.stream()
-                            .filter(p -> plainlyMatches(TopicTable.words(p), TopicTable.words(key)))
+                            .filter(p -> plainlyMatches(TopicTable.splitWords(p), TopicTable.splitWords(key)))
                             .collect(Collectors.toSet()));
         }
     }
@@ -303,16 +303,17 @@ class MessageRouterTest {
         Set<String> found = new HashSet<>();
         for (int i = 0; i < 50; i++) {
             MessageRouter.Result result = route("hash", Map.of("id", i), "same");
-            assertThat(result.basis()).isEqualTo(RouteDependency.PROPERTIES);
+            assertThat(result.dependency()).isEqualTo(RouteDependency.PROPERTIES);
             found.addAll(result.queues());
             assertThat(route("hash", Map.of("id", i), "other").queues()).isEqualTo(result.queues());
         }
         assertThat(found).containsExactlyInAnyOrder("a", "b");
-        assertThat(Exchange.fault(of("x-consistent-hash", Map.of("hash-header", "x", "hash-property", "message_id"))))
+        assertThat(Exchange.validate(
+                        of("x-consistent-hash", Map.of("hash-header", "x", "hash-property", "message_id"))))
                 .isPresent();
-        assertThat(Exchange.bindingFault(of("x-consistent-hash", Map.of()), "0", Map.of()))
+        assertThat(Exchange.validateBinding(of("x-consistent-hash", Map.of()), "0", Map.of()))
                 .isPresent();
-        assertThat(Exchange.bindingFault(of("x-consistent-hash", Map.of()), "2", Map.of()))
+        assertThat(Exchange.validateBinding(of("x-consistent-hash", Map.of()), "2", Map.of()))
                 .isEmpty();
     }
 
@@ -333,22 +334,23 @@ class MessageRouterTest {
         }
         assertThat(route("e", Map.of(), "a.b"))
                 .isEqualTo(new MessageRouter.Result(Set.of("q"), RouteDependency.PROPERTIES));
-        assertThat(Exchange.fault(of("x-delayed-message", Map.of("x-delayed-type", "x-delayed-message"))))
+        assertThat(Exchange.validate(of("x-delayed-message", Map.of("x-delayed-type", "x-delayed-message"))))
                 .contains("Invalid argument, 'x-delayed-type' must be an existing exchange type");
-        assertThat(Exchange.fault(of("x-delayed-message", Map.of("x-delayed-type", "fanout"))))
+        assertThat(Exchange.validate(of("x-delayed-message", Map.of("x-delayed-type", "fanout"))))
                 .isEmpty();
     }
 
     @Test
     void invalidHeaderBindingsAreExplained() {
-        assertThat(Exchange.bindingFault(of("headers", Map.of()), "", Map.of("x-match", "bogus")))
+        assertThat(Exchange.validateBinding(of("headers", Map.of()), "", Map.of("x-match", "bogus")))
                 .contains("Invalid x-match field value <<\"bogus\">>; expected all, any, all-with-x, or any-with-x");
-        assertThat(Exchange.bindingFault(of("headers", Map.of()), "", Map.of("x-match", 5)))
+        assertThat(Exchange.validateBinding(of("headers", Map.of()), "", Map.of("x-match", 5)))
                 .contains("Invalid x-match field type signedint (value 5); expected longstr");
-        assertThat(Exchange.bindingFault(of("headers", Map.of()), "", Map.of("x-match", "any-with-x")))
+        assertThat(Exchange.validateBinding(of("headers", Map.of()), "", Map.of("x-match", "any-with-x")))
                 .isEmpty();
-        assertThat(Exchange.bindingFault(of("headers", Map.of()), "", Map.of())).isEmpty();
-        assertThat(Exchange.bindingFault(of("topic", Map.of()), "", Map.of("x-match", "bogus")))
+        assertThat(Exchange.validateBinding(of("headers", Map.of()), "", Map.of()))
+                .isEmpty();
+        assertThat(Exchange.validateBinding(of("topic", Map.of()), "", Map.of("x-match", "bogus")))
                 .isEmpty();
     }
 
@@ -404,19 +406,20 @@ class MessageRouterTest {
 
     @Test
     void copyHeadersMustBeLists() {
-        assertThat(CcHeaders.fault(Map.of("CC", "x")))
+        assertThat(CcHeaders.validate(Map.of("CC", "x")))
                 .contains("invalid message: {unacceptable_type_in_header,\"CC\",longstr}");
-        assertThat(CcHeaders.fault(Map.of("BCC", 1)))
+        assertThat(CcHeaders.validate(Map.of("BCC", 1)))
                 .contains("invalid message: {unacceptable_type_in_header,\"BCC\",signedint}");
-        assertThat(CcHeaders.fault(Map.of("CC", List.of(1), "BCC", List.of()))).isEmpty();
+        assertThat(CcHeaders.validate(Map.of("CC", List.of(1), "BCC", List.of())))
+                .isEmpty();
     }
 
     @Test
     void aResultSaysWhetherOnlyRoutingKeysDecidedIt() {
         declare("d", "direct", null, toExchange("d", "h", "k"), toQueue("d", "q", "other"));
         declare("h", "headers", null);
-        assertThat(route("d", Map.of(), "k").basis()).isEqualTo(RouteDependency.PROPERTIES);
-        assertThat(route("d", Map.of(), "other").basis()).isEqualTo(RouteDependency.KEYS);
+        assertThat(route("d", Map.of(), "k").dependency()).isEqualTo(RouteDependency.PROPERTIES);
+        assertThat(route("d", Map.of(), "other").dependency()).isEqualTo(RouteDependency.KEYS);
         assertThat(Exchange.isKnownType("direct")).isTrue();
         assertThat(Exchange.isKnownType("x-random")).isFalse();
     }

@@ -72,7 +72,7 @@ class FieldTableCodecTest {
     @Test
     void nestingIsBounded() {
         Object value = 1;
-        for (int i = 0; i < FieldTableCodec.DEPTH_MAX; i++) {
+        for (int i = 0; i < FieldTableCodec.MAX_DEPTH; i++) {
             value = List.of(value);
         }
         byte[] deepest = FieldTableCodec.encode(Map.of("a", value));
@@ -116,12 +116,12 @@ class FieldTableCodecTest {
             try {
                 table = FieldTableCodec.decode(bytes, 0, length);
             } catch (FieldTableException e) {
-                assertThatThrownBy(() -> FieldTableCodec.check(bytes, 0, length))
+                assertThatThrownBy(() -> FieldTableCodec.validate(bytes, 0, length))
                         .hasMessage(e.getMessage());
                 faults++;
                 continue;
             }
-            FieldTableCodec.check(bytes, 0, length);
+            FieldTableCodec.validate(bytes, 0, length);
             FieldTableCodec.encode(table); // everything that was read can be written
         }
         assertThat(faults).isGreaterThan(1_000);
@@ -132,7 +132,7 @@ class FieldTableCodecTest {
         byte[] bytes = new byte[257];
         Arrays.fill(bytes, (byte) 0xff);
         bytes[256] = 'V';
-        FieldTableCodec.check(bytes, 0, bytes.length);
+        FieldTableCodec.validate(bytes, 0, bytes.length);
         byte[] again = FieldTableCodec.encode(FieldTableCodec.decode(bytes));
         assertThat(FieldTableCodec.decode(again)).hasSize(1);
     }
@@ -181,9 +181,9 @@ class FieldTableCodecTest {
         assertThat(MessageProperties.of(without).has(Property.EXPIRATION)).isFalse();
         PropertyIndex index = new PropertyIndex();
         index.index(raw);
-        assertThat(index.is(Property.USER_ID, "guest".getBytes(StandardCharsets.UTF_8)))
+        assertThat(index.hasValue(Property.USER_ID, "guest".getBytes(StandardCharsets.UTF_8)))
                 .isTrue();
-        assertThat(index.is(Property.USER_ID, "guest2".getBytes(StandardCharsets.UTF_8)))
+        assertThat(index.hasValue(Property.USER_ID, "guest2".getBytes(StandardCharsets.UTF_8)))
                 .isFalse();
     }
 

@@ -28,7 +28,7 @@ class IdRangeSetBuilderTest {
             IdRangeSet runs = builder.build();
             assertThat(builder.isEmpty()).isTrue();
             assertThat(runs.size()).as("seed " + seed).isEqualTo(ids.size());
-            for (int run = 1; run < runs.runCount(); run++) {
+            for (int run = 1; run < runs.rangeCount(); run++) {
                 assertThat(runs.epoch(run) > runs.epoch(run - 1)
                                 || (runs.epoch(run) == runs.epoch(run - 1)
                                         && runs.firstIndex(run) > runs.lastIndex(run - 1) + 1))

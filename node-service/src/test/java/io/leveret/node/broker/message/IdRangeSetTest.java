@@ -46,7 +46,7 @@ class IdRangeSetTest {
                     .isEqualTo(model.contains(each));
         }
         MessageId[] before = {null};
-        set.forEachRun((fromEpoch, fromIndex, toEpoch, toIndex) -> {
+        set.forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> {
             MessageId from = new MessageId(fromEpoch, fromIndex);
             assertThat(before[0] == null || before[0].compareTo(from) < 0)
                     .as("seed %d: runs in order", seed)
@@ -109,14 +109,14 @@ class IdRangeSetTest {
         for (int index = 1; index <= 2000; index++) {
             (index % 2 == 0 ? even : odd).add(1, index);
         }
-        assertThat(odd.runCount()).isEqualTo(1000);
+        assertThat(odd.rangeCount()).isEqualTo(1000);
         IdRangeSet all = odd.copy();
         all.addAll(even);
-        assertThat(all.runCount()).isEqualTo(1);
+        assertThat(all.rangeCount()).isEqualTo(1);
         all.removeAll(even);
         assertThat(all).isEqualTo(odd);
         assertThat(odd.intersection(even).isEmpty()).isTrue();
-        assertThat(odd.part(10, 5).size()).isEqualTo(5);
+        assertThat(odd.slice(10, 5).size()).isEqualTo(5);
     }
 
     @Test
@@ -125,7 +125,7 @@ class IdRangeSetTest {
         for (int index = 1; index <= 100_000; index++) {
             set.add(7, index);
         }
-        assertThat(set.runCount()).isEqualTo(1);
+        assertThat(set.rangeCount()).isEqualTo(1);
         assertThat(set.size()).isEqualTo(100_000);
     }
 
@@ -134,9 +134,9 @@ class IdRangeSetTest {
         for (int round = 0; round < 500; round++) {
             IdRangeSet set = randomSet(new TreeSet<>(), random.nextInt(12));
             RecordWriter out = new RecordWriter(8);
-            out.putRuns(set);
+            out.putRanges(set);
             RecordReader in = new RecordReader(out.toByteArray());
-            assertThat(in.getRuns()).as("seed %d", seed).isEqualTo(set);
+            assertThat(in.getRanges()).as("seed %d", seed).isEqualTo(set);
             in.expectEnd();
         }
     }
@@ -144,13 +144,14 @@ class IdRangeSetTest {
     @Test
     void unsortedRunsAreRefused() {
         RecordWriter out = new RecordWriter(8);
-        out.putVar(2);
+        out.putVarint(2);
         for (int run = 0; run < 2; run++) {
-            out.putVar(0);
-            out.putVar(1);
-            out.putVar(0);
-            out.putVar(0);
+            out.putVarint(0);
+            out.putVarint(1);
+            out.putVarint(0);
+            out.putVarint(0);
         }
-        assertThatThrownBy(() -> new RecordReader(out.toByteArray()).getRuns()).isInstanceOf(CodecException.class);
+        assertThatThrownBy(() -> new RecordReader(out.toByteArray()).getRanges())
+                .isInstanceOf(CodecException.class);
     }
 }

@@ -19,11 +19,11 @@ class RecordPiecesTest {
         for (int i = 0; i < 200; i++) {
             switch (random.nextInt(6)) {
                 case 0 -> out.putByte(i);
-                case 1 -> out.putVar(random.nextLong());
+                case 1 -> out.putVarint(random.nextLong());
                 case 2 -> out.putFixedLong(random.nextLong());
                 case 3 -> out.putText("text " + i);
                 case 4 -> out.putBytes(new byte[random.nextInt(3 * PIECE)]);
-                default -> out.putRuns(IdRangeSet.of(new MessageId(1, i), new MessageId(1, i + 2)));
+                default -> out.putRanges(IdRangeSet.of(new MessageId(1, i), new MessageId(1, i + 2)));
             }
         }
     }
@@ -33,11 +33,11 @@ class RecordPiecesTest {
         for (int i = 0; i < 200; i++) {
             switch (random.nextInt(6)) {
                 case 0 -> values.add(in.getByte());
-                case 1 -> values.add(in.getVar() == random.nextLong());
+                case 1 -> values.add(in.getVarint() == random.nextLong());
                 case 2 -> values.add(in.getFixedLong() == random.nextLong());
                 case 3 -> values.add(in.getText());
                 case 4 -> values.add(in.getBytes().length == random.nextInt(3 * PIECE));
-                default -> values.add(in.getRuns());
+                default -> values.add(in.getRanges());
             }
         }
         in.expectEnd();
@@ -86,7 +86,7 @@ class RecordPiecesTest {
     void aPartStaysReadableWhenItsReaderGoesOn() {
         Queue<byte[]> pieces = new ArrayDeque<>(List.of(new byte[] {1, 2, 3}, new byte[] {4, 5, 6}, new byte[] {7}));
         RecordReader in = new RecordReader(7, () -> ByteBuffer.wrap(pieces.remove()));
-        RecordReader part = in.part(4);
+        RecordReader part = in.slice(4);
         assertThat(in.getRaw(3)).containsExactly(5, 6, 7);
         assertThat(part.getRaw(4)).containsExactly(1, 2, 3, 4);
     }

@@ -23,7 +23,7 @@ class ConfirmAggregatorTest extends VhostFixture {
         ConfirmAggregator confirms = new ConfirmAggregator(loop, pool, isContinuedByOthers, null);
         for (int i = 0; i < count; i++) {
             RoutedMessage routed = new RoutedMessage(message("", "key" + i), List.copyOf(fanout));
-            confirms.publish(vhost.path(PublishSource.MOVE), routed, false, refusing -> {});
+            confirms.publish(vhost.publishPath(PublishSource.MOVE), routed, false, refusing -> {});
         }
         return confirms;
     }
@@ -33,8 +33,8 @@ class ConfirmAggregatorTest extends VhostFixture {
     void aFanoutWaitsForMemoryInOrder(boolean isContinuedByOthers) {
         MessagePool.Share overdraft = pool.share(MessagePool.Use.COPIES);
         MessagePool.Share rest = pool.share(MessagePool.Use.COPIES);
-        overdraft.take(2 << 20);
-        rest.take(2 << 20);
+        overdraft.forceAcquire(2 << 20);
+        rest.forceAcquire(2 << 20);
 
         publishToFanout(3, isContinuedByOthers).close();
         assertThat(fanout.get(0).messages).isEmpty();
@@ -67,7 +67,7 @@ class ConfirmAggregatorTest extends VhostFixture {
     @Test
     void aFailedMoveToStalledIsRetried() {
         MessagePool.Share others = pool.share(MessagePool.Use.STALLED);
-        others.take(8 << 20);
+        others.forceAcquire(8 << 20);
         fanout.forEach(each -> each.isStalled = true);
         ConfirmAggregator confirms = publishToFanout(1, true);
         confirms.onQueueStalled();
@@ -93,12 +93,15 @@ class ConfirmAggregatorTest extends VhostFixture {
         StoredQueue taking = new StoredQueue(QueueName.of("/", "taking"));
         StoredQueue full = new StoredQueue(QueueName.of("/", "full"));
         full.isRefusing = true;
-        ConfirmAggregator confirms = vhosts.confirms(new ManualExecutor(timers), false);
+        ConfirmAggregator confirms = vhosts.newPublisher(new ManualExecutor(timers), false);
         List<List<QueueHandle>> answers = new ArrayList<>();
 
         for (List<QueueHandle> each : List.<List<QueueHandle>>of(List.of(full, taking), List.of(taking), List.of())) {
             confirms.publish(
-                    vhost.path(PublishSource.MOVE), new RoutedMessage(message("", ""), each), false, answers::add);
+                    vhost.publishPath(PublishSource.MOVE),
+                    new RoutedMessage(message("", ""), each),
+                    false,
+                    answers::add);
         }
         confirms.close();
 

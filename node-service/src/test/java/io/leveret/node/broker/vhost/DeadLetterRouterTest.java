@@ -85,7 +85,7 @@ class DeadLetterRouterTest {
     }
 
     private DeadLetterSink sink(String queue) {
-        return router.sinkOf(QueueName.of("/", queue), new DeadLetterSource(7, 3), new ManualExecutor(timers));
+        return router.createSink(QueueName.of("/", queue), new DeadLetterSource(7, 3), new ManualExecutor(timers));
     }
 
     private static Message message(String key, Map<String, ?> headers, String expiration) {
@@ -115,15 +115,15 @@ class DeadLetterRouterTest {
 
     @Test
     void aDeadLetterFollowsItsBccKeysWithoutShowingThem() {
-        definitions.agree(FeatureFlags.enabling(Feature.BCC_KEYS.flag()));
+        definitions.agree(FeatureFlags.changeToEnable(Feature.BCC_KEYS.flag()));
         declare("s", Map.of("x-dead-letter-exchange", ""));
         Message stored = vhosts.find(ROOT)
-                .path(PublishSource.MOVE)
+                .publishPath(PublishSource.MOVE)
                 .admit(message("s", Map.of("BCC", List.of("target")), null))
                 .message();
         die(sink("s"), stored, Reason.EXPIRED);
         assertThat(death(last(), 0)).containsEntry("routing-keys", List.of("s"));
-        assertThat(MessageProperties.of(CcHeaders.shown(last())).headers()).doesNotContainKey("BCC");
+        assertThat(MessageProperties.of(CcHeaders.withoutBcc(last())).headers()).doesNotContainKey("BCC");
 
         declare("keyed", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "s"));
         die(sink("keyed"), stored, Reason.EXPIRED);
@@ -300,7 +300,7 @@ class DeadLetterRouterTest {
         die(sink, message("s", Map.of(), null), Reason.REJECTED);
         assertThat(last().origin()).isEqualTo(PublishId.ofDeadLetter(7, new MessageId(1, 1)));
         assertThat(timers).isEmpty();
-        sink.settled(IdRangeSet.range(1, 1, 5), new MessageId(1, 6));
+        sink.onSettled(IdRangeSet.range(1, 1, 5), new MessageId(1, 6));
         timers.remove(0).run();
         assertThat(queue("target").settledDeadLetters).containsExactly("1/6 [1/1]");
     }

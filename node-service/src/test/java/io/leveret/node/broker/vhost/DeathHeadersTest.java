@@ -162,7 +162,7 @@ class DeathHeadersTest {
     }
 
     private static Message die(Message message, String queue, Reason why, DeadLetterTarget target) {
-        return DeathHeaders.dead(message, QueueName.of("/", queue), why, target, NOW)
+        return DeathHeaders.toDeadLetter(message, QueueName.of("/", queue), why, target, NOW)
                 .message();
     }
 

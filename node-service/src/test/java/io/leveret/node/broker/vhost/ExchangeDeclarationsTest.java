@@ -17,7 +17,7 @@ class ExchangeDeclarationsTest extends VhostFixture {
         now(vhost.declareExchange(exchange("e", "direct")));
         now(vhost.declareExchange(exchange("e", "direct", "unknown", 1)));
         now(vhost.declareExchange(exchange("amq.direct", "direct")));
-        now(vhost.inspectExchange("e"));
+        now(vhost.declareExchangePassive("e"));
         assertRefused(
                 vhost.declareExchange(exchange("e", "topic")),
                 Kind.PRECONDITION_FAILED,
@@ -38,9 +38,9 @@ class ExchangeDeclarationsTest extends VhostFixture {
                 vhost.declareExchange(exchange("xe3", "direct", "alternate-exchange", 5)),
                 Kind.PRECONDITION_FAILED,
                 "invalid type 'signedint' for arg 'alternate-exchange' in exchange 'xe3' in vhost '/'");
-        assertRefused(vhost.inspectExchange("nosuch"), Kind.NOT_FOUND, "no exchange 'nosuch' in vhost '/'");
+        assertRefused(vhost.declareExchangePassive("nosuch"), Kind.NOT_FOUND, "no exchange 'nosuch' in vhost '/'");
         now(vhost.declareExchange(exchange("a\nb", "direct")));
-        now(vhost.inspectExchange("ab"));
+        now(vhost.declareExchangePassive("ab"));
     }
 
     @Test
@@ -49,7 +49,7 @@ class ExchangeDeclarationsTest extends VhostFixture {
         declare("q");
         for (CompletionStage<?> stage : List.of(
                 vhost.declareExchange(exchange("", "direct")),
-                vhost.inspectExchange(""),
+                vhost.declareExchangePassive(""),
                 vhost.deleteExchange("", false),
                 vhost.bindQueue("q", "", "k", Map.of(), ME),
                 vhost.unbindQueue("q", "", "k", Map.of(), ME),
@@ -71,7 +71,7 @@ class ExchangeDeclarationsTest extends VhostFixture {
                 "deletion of system exchange 'amq.direct' in vhost '/' not allowed");
         now(vhost.deleteExchange("e", false));
         now(vhost.deleteExchange("e", true));
-        assertRefused(vhost.inspectExchange("e"), Kind.NOT_FOUND, "no exchange 'e' in vhost '/'");
+        assertRefused(vhost.declareExchangePassive("e"), Kind.NOT_FOUND, "no exchange 'e' in vhost '/'");
     }
 
     @Test

@@ -16,15 +16,16 @@ class ExclusiveQueuesTest extends VhostFixture {
         QueueName unknown = new QueueName(ROOT, "unknown");
         QueueName late = new QueueName(ROOT, "late");
         CompletableFuture<Void> answer = new CompletableFuture<>();
-        noted.declaring(ME, alive, vhost.declareQueue(exclusive("alive"), ME));
-        noted.declaring(ME, unknown, CompletableFuture.failedFuture(new DefinitionsUnavailableException("silent")));
-        noted.declaring(ME, late, answer);
+        noted.trackDeclaration(ME, alive, vhost.declareQueue(exclusive("alive"), ME));
+        noted.trackDeclaration(
+                ME, unknown, CompletableFuture.failedFuture(new DefinitionsUnavailableException("silent")));
+        noted.trackDeclaration(ME, late, answer);
 
         for (int i = 0; i < 1_000; i++) {
-            noted.declaring(ME, new QueueName(ROOT, "ended" + i), CompletableFuture.completedFuture(null));
+            noted.trackDeclaration(ME, new QueueName(ROOT, "ended" + i), CompletableFuture.completedFuture(null));
         }
 
-        assertThat(noted.noted(ME)).isLessThan(20);
+        assertThat(noted.trackedCount(ME)).isLessThan(20);
         var left = noted.remove(ME).toCompletableFuture();
         assertThat(left).isNotDone();
         now(vhost.declareQueue(exclusive("late"), ME));

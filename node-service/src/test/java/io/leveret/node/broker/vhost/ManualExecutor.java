@@ -7,7 +7,7 @@ import java.util.List;
 /** Runs tasks at once, and keeps scheduled ones until the test runs them. */
 record ManualExecutor(List<Runnable> scheduled) implements SerialExecutor {
     @Override
-    public boolean isInside() {
+    public boolean inExecutor() {
         return true;
     }
 

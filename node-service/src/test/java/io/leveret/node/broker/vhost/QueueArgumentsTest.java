@@ -15,7 +15,7 @@ class QueueArgumentsTest {
     private static String fault(String name, Object value) {
         Map<String, Object> arguments = new HashMap<>();
         arguments.put(name, value);
-        return QueueArguments.fault(QueueName.of("/", "q"), arguments).orElse("");
+        return QueueArguments.validate(QueueName.of("/", "q"), arguments).orElse("");
     }
 
     private static String invalid(String name, String what) {
@@ -81,12 +81,12 @@ class QueueArgumentsTest {
         for (String name : new String[] {"x-max-age", "x-max-priority", "x-queue-version", "x-queue-master-locator"}) {
             assertThat(quorum(name, 1)).as(name).contains("invalid arg '" + name + OF_TYPE + "quorum_queue");
         }
-        assertThat(QueueArguments.fault(QueueName.of("/", "q"), Map.of("x-queue-type", "stream", "x-max-age", "1D")))
+        assertThat(QueueArguments.validate(QueueName.of("/", "q"), Map.of("x-queue-type", "stream", "x-max-age", "1D")))
                 .contains(invalid("x-queue-type", "\"unsupported queue type 'stream'\""));
     }
 
     private static Optional<String> quorum(String name, Object value) {
-        return QueueArguments.fault(new QueueDefinition(
+        return QueueArguments.validate(new QueueDefinition(
                 QueueName.of("/", "q"), true, false, false, Map.of("x-queue-type", "quorum", name, value)));
     }
 

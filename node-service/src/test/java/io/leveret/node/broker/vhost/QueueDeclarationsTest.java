@@ -24,7 +24,7 @@ class QueueDeclarationsTest extends VhostFixture {
                         .counts()
                         .ready())
                 .isEqualTo(4);
-        assertThat(now(vhost.inspectQueue("q", OTHER)).counts().ready()).isEqualTo(4);
+        assertThat(now(vhost.declareQueuePassive("q", OTHER)).counts().ready()).isEqualTo(4);
         assertRefused(
                 vhost.declareQueue(queue("q", "x-message-ttl", 2000), ME),
                 Kind.PRECONDITION_FAILED,
@@ -54,7 +54,7 @@ class QueueDeclarationsTest extends VhostFixture {
         };
 
         assertThat(now(vhost.declareQueue(queue("q"), ME)).counts().ready()).isZero();
-        assertThat(now(vhost.inspectQueue("q", ME)).counts().ready()).isZero();
+        assertThat(now(vhost.declareQueuePassive("q", ME)).counts().ready()).isZero();
     }
 
     @Test
@@ -93,7 +93,7 @@ class QueueDeclarationsTest extends VhostFixture {
     @Test
     void missingQueuesAreNotFound() {
         String reason = "no queue 'nosuch' in vhost '/'";
-        assertRefused(vhost.inspectQueue("nosuch", ME), Kind.NOT_FOUND, reason);
+        assertRefused(vhost.declareQueuePassive("nosuch", ME), Kind.NOT_FOUND, reason);
         assertRefused(vhost.openQueue("nosuch", ME), Kind.NOT_FOUND, reason);
         assertRefused(vhost.purge("nosuch", ME), Kind.NOT_FOUND, reason);
         assertThat(now(vhost.deleteQueue("nosuch", true, true, ME))).isZero();
@@ -122,7 +122,7 @@ class QueueDeclarationsTest extends VhostFixture {
         for (CompletionStage<?> stage : List.of(
                 vhost.declareQueue(exclusive("x"), OTHER),
                 vhost.declareQueue(queue("x"), ME),
-                vhost.inspectQueue("x", OTHER),
+                vhost.declareQueuePassive("x", OTHER),
                 vhost.openQueue("x", OTHER),
                 vhost.purge("x", OTHER),
                 vhost.deleteQueue("x", false, false, OTHER),
@@ -144,11 +144,11 @@ class QueueDeclarationsTest extends VhostFixture {
         now(vhost.declareQueue(exclusive("x"), ME));
         now(vhost.declareQueue(exclusive("y"), OTHER));
         declare("shared");
-        now(vhost.closeOwner(ME));
+        now(vhost.deleteExclusiveQueues(ME));
         assertThat(definitions.image().queues(ROOT)).containsOnlyKeys("shared", "y");
-        now(vhost.closeOwner(ME));
+        now(vhost.deleteExclusiveQueues(ME));
         now(vhost.deleteQueue("y", false, false, OTHER));
-        now(vhost.closeOwner(OTHER));
+        now(vhost.deleteExclusiveQueues(OTHER));
         assertThat(definitions.image().queues(ROOT)).containsOnlyKeys("shared");
     }
 
@@ -156,7 +156,7 @@ class QueueDeclarationsTest extends VhostFixture {
     void exclusiveQueuesAreDeletedLaterWhenTheClusterIsUnavailable() {
         now(vhost.declareQueue(exclusive("x"), ME));
         definitions.setUnavailable(true);
-        CompletionStage<Void> closed = vhost.closeOwner(ME);
+        CompletionStage<Void> closed = vhost.deleteExclusiveQueues(ME);
         assertThat(closed.toCompletableFuture()).isNotDone();
         definitions.setUnavailable(false);
         timers.remove(0).run();
@@ -168,20 +168,20 @@ class QueueDeclarationsTest extends VhostFixture {
     void aClientThatHasReconnectedWaitsForTheEndOfItsExclusiveQueues() {
         now(vhost.declareQueue(exclusive("x"), ME));
         definitions.setUnavailable(true);
-        vhost.closeOwner(ME);
+        vhost.deleteExclusiveQueues(ME);
         CompletionStage<DeclaredQueue> again = vhost.declareQueue(exclusive("x"), OTHER);
         assertThat(again.toCompletableFuture()).isNotDone();
         definitions.setUnavailable(false);
         timers.remove(0).run();
         assertThat(now(again).name().value()).isEqualTo("x");
-        assertThat(now(vhost.inspectQueue("x", OTHER)).name().value()).isEqualTo("x");
+        assertThat(now(vhost.declareQueuePassive("x", OTHER)).name().value()).isEqualTo("x");
     }
 
     @Test
     void aClientThatHasReconnectedDoesNotWaitForEver() {
         now(vhost.declareQueue(exclusive("x"), ME));
         definitions.setUnavailable(true);
-        vhost.closeOwner(ME);
+        vhost.deleteExclusiveQueues(ME);
         CompletionStage<DeclaredQueue> again = vhost.declareQueue(exclusive("x"), OTHER);
         timers.remove(1).run();
         assertThat(again.toCompletableFuture()).isCompletedExceptionally();
@@ -206,7 +206,7 @@ class QueueDeclarationsTest extends VhostFixture {
         declare("q");
         StoredQueue stored = (StoredQueue) now(vhost.openQueue("q", ME));
         stored.isUnavailable = true;
-        assertRefused(vhost.inspectQueue("q", ME), Kind.NOT_FOUND, "no leader");
+        assertRefused(vhost.declareQueuePassive("q", ME), Kind.NOT_FOUND, "no leader");
         assertRefused(vhost.declareQueue(queue("q"), ME), Kind.NOT_FOUND, "no leader");
         assertRefused(vhost.purge("q", ME), Kind.NOT_FOUND, "no leader");
         assertRefused(
@@ -220,9 +220,9 @@ class QueueDeclarationsTest extends VhostFixture {
     void withoutAMajorityDeclaringFailsInsteadOfHanging() {
         definitions.setUnavailable(true);
         assertRefused(vhost.declareQueue(queue("q"), ME), Kind.INTERNAL_ERROR, "no majority");
-        assertRefused(vhost.inspectQueue("q", ME), Kind.INTERNAL_ERROR, "no majority");
+        assertRefused(vhost.declareQueuePassive("q", ME), Kind.INTERNAL_ERROR, "no majority");
         assertRefused(vhost.declareExchange(exchange("e", "direct")), Kind.INTERNAL_ERROR, "no majority");
-        assertRefused(vhost.inspectExchange("e"), Kind.INTERNAL_ERROR, "no majority");
+        assertRefused(vhost.declareExchangePassive("e"), Kind.INTERNAL_ERROR, "no majority");
         assertRefused(vhost.bindQueue("q", "e", "", Map.of(), ME), Kind.INTERNAL_ERROR, "no majority");
         assertRefused(vhost.deleteQueue("q", false, false, ME), Kind.INTERNAL_ERROR, "no majority");
     }

@@ -33,9 +33,9 @@ class StaleDefinitionsTest extends VhostFixture {
 
         List<CompletionStage<?>> responses = List.of(
                 vhost.declareExchange(EVENTS),
-                vhost.inspectExchange("events"),
+                vhost.declareExchangePassive("events"),
                 vhost.declareQueue(queue("q"), ME),
-                vhost.inspectQueue("q", ME),
+                vhost.declareQueuePassive("q", ME),
                 vhost.bindQueue("q", "events", "#", Map.of(), ME));
 
         assertThat(responses).allSatisfy(each -> assertThat(each).isNotDone());
@@ -52,8 +52,8 @@ class StaleDefinitionsTest extends VhostFixture {
 
         CompletionStage<?> declared = vhost.declareQueue(queue("q"), ME);
         assertThat(declared).isNotDone();
-        assertThat(vhost.inspectQueue("q", ME)).isNotDone();
-        definitions.upToDate();
+        assertThat(vhost.declareQueuePassive("q", ME)).isNotDone();
+        definitions.fetchLatest();
         lease.complete(null);
 
         assertThat(declared).isCompleted();
@@ -71,7 +71,7 @@ class StaleDefinitionsTest extends VhostFixture {
 
         CompletionStage<Void> bound = vhost.bindQueue("q", "events", "#", Map.of(), ME);
         assertThat(bound).isNotDone();
-        definitions.upToDate();
+        definitions.fetchLatest();
         lease.complete(null);
 
         assertThat(bound).isCompleted();

@@ -52,9 +52,9 @@ final class StoredQueue implements QueueHandle {
         ready++;
         messages.add(message);
         if (isStalled) {
-            withheld.add(() -> publisher.answered(number, true));
+            withheld.add(() -> publisher.onPublishResult(number, true));
         } else {
-            publisher.answered(number, !isRefusing);
+            publisher.onPublishResult(number, !isRefusing);
         }
     }
 
@@ -75,17 +75,17 @@ final class StoredQueue implements QueueHandle {
     }
 
     @Override
-    public void publishAgain(Publisher publisher, long number, Message message) {
+    public void publishRedelivered(Publisher publisher, long number, Message message) {
         publish(publisher, number, message);
     }
 
     @Override
-    public void deadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {
+    public void onDeadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters) {
         settledDeadLetters.add(floor + " " + deadLetters);
     }
 
     @Override
-    public void publisherClosed(Publisher publisher) {
+    public void onPublisherClosed(Publisher publisher) {
         closedPublishers++;
     }
 

@@ -118,7 +118,7 @@ abstract class VhostFixture {
 
     RoutedMessage admit(PublishSource way, Message message) {
         PermissionChecker operator = new PermissionChecker(new Permissions(definitions), null);
-        return vhost.path(way, operator, () -> new Firehose.TraceContext("test", 1, "guest"))
+        return vhost.publishPath(way, operator, () -> new Firehose.TraceContext("test", 1, "guest"))
                 .admit(message);
     }
 

@@ -88,7 +88,7 @@ class VirtualHostTest extends VhostFixture {
         String full = "cannot declare queue '%s': queue limit in vhost '/' (1) is reached";
         assertRefused(vhost.declareQueue(queue("a"), ME), Kind.PRECONDITION_FAILED, full.formatted("a"));
 
-        definitions.agree(FeatureFlags.enabling(Feature.INTERNAL_QUEUES.flag()));
+        definitions.agree(FeatureFlags.changeToEnable(Feature.INTERNAL_QUEUES.flag()));
 
         declare("a");
         now(vhost.declareExchange(exchange("later", "x-delayed-message", "x-delayed-type", "direct")));
@@ -201,7 +201,7 @@ class VirtualHostTest extends VhostFixture {
             assertThat(admit(PublishSource.CLIENT, message("amq.topic", "k" + i))
                             .queues())
                     .hasSize(200);
-            assertThat(vhosts.routes().bytes()).isLessThanOrEqualTo(RouteCache.BYTES_MAX);
+            assertThat(vhosts.routeCache().bytes()).isLessThanOrEqualTo(RouteCache.MAX_BYTES);
         }
     }
 
@@ -211,15 +211,15 @@ class VirtualHostTest extends VhostFixture {
         now(vhost.declareExchange(exchange("news", "fanout")));
         now(vhost.bindQueue("a", "news", "", Map.of(), ME));
         routed("news", "first");
-        long one = vhosts.routes().bytes();
+        long one = vhosts.routeCache().bytes();
 
         for (int i = 0; i < 100; i++) {
             assertThat(routed("news", "k" + i)).containsExactly("a");
         }
-        assertThat(vhosts.routes().bytes()).isPositive().isEqualTo(one);
+        assertThat(vhosts.routeCache().bytes()).isPositive().isEqualTo(one);
 
         now(vhost.deleteExchange("news", false));
-        assertThat(vhosts.routes().bytes()).isZero();
+        assertThat(vhosts.routeCache().bytes()).isZero();
     }
 
     @Test
@@ -251,6 +251,6 @@ class VirtualHostTest extends VhostFixture {
         assertThat(now(vhosts.lookUp(other))).isSameAs(found);
         now(definitions.submit(new DefinitionChange.DeleteVhost(other)));
         assertThat(vhosts.find(other)).isNull();
-        now(vhost.upToDate());
+        now(vhost.catchUp());
     }
 }

@@ -38,7 +38,7 @@ class AckTimeoutTrackerTest {
                 now = tick;
                 tick += interval;
                 long oldest = deliveredAt.isEmpty() ? 0 : deliveredAt.firstKey();
-                if (timeout.isOverdue(now, oldest, next)) {
+                if (timeout.checkOverdue(now, oldest, next)) {
                     return now - deliveredAt.firstEntry().getValue() - timeoutNanos;
                 }
                 continue;

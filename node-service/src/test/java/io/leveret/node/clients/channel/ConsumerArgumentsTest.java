@@ -29,7 +29,7 @@ class ConsumerArgumentsTest {
         for (Object[] row : rows) {
             String name = (String) row[0];
             String what = (String) row[2];
-            assertThat(ConsumerArguments.fault(Collections.singletonMap(name, row[1]), "'q' in vhost '/'"))
+            assertThat(ConsumerArguments.validate(Collections.singletonMap(name, row[1]), "'q' in vhost '/'"))
                     .as("%s = %s", name, row[1])
                     .isEqualTo(
                             what.isEmpty()

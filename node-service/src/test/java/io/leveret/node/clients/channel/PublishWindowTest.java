@@ -14,11 +14,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class PublishWindowTest {
-    private static final int BYTES_MAX = 1 << 20;
-    private static final int HELD_MAX = 2 * BYTES_MAX;
+    private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_HELD = 2 * MAX_BYTES;
 
     private final AtomicBoolean isCongested = new AtomicBoolean();
-    private final MessagePool pool = new MessagePool(() -> 4 * BYTES_MAX);
+    private final MessagePool pool = new MessagePool(() -> 4 * MAX_BYTES);
 
     private PublishWindow window() {
         return new PublishWindow(pool, isCongested::get, new ManualExecutor());
@@ -37,13 +37,13 @@ class PublishWindowTest {
                 charges.add(window.add(10_000));
                 published += 10_000;
             }
-            assertThat(window.messages()).as("connection %d", i).isPositive();
+            assertThat(window.messageCount()).as("connection %d", i).isPositive();
         }
-        assertThat(published).isLessThan(BYTES_MAX + 100 * (10_000 + PublishMemory.STEP_BYTES));
+        assertThat(published).isLessThan(MAX_BYTES + 100 * (10_000 + PublishMemory.STEP_BYTES));
         PublishWindow last = windows.get(99);
         for (Charge each : charges) {
             assertThat(last.isHalfEmpty())
-                    .as("with %d on its way", last.messages())
+                    .as("with %d on its way", last.messageCount())
                     .isFalse();
             last.remove(each);
             each.release();
@@ -57,20 +57,21 @@ class PublishWindowTest {
         for (int i = 0; i < 8; i++) {
             PublishWindow window = window();
             windows.add(window);
-            assertThat(window.hold(HELD_MAX / 8)).isNull();
+            assertThat(window.reserveForTransaction(MAX_HELD / 8)).isNull();
         }
-        assertThat(window().hold(1)).isEqualTo("the transactions of this node hold more than " + HELD_MAX + " bytes");
-        windows.get(3).release(HELD_MAX / 8);
-        assertThat(window().hold(1)).isNull();
-        assertThat(window().hold(HELD_MAX / 8))
+        assertThat(window().reserveForTransaction(1))
+                .isEqualTo("the transactions of this node hold more than " + MAX_HELD + " bytes");
+        windows.get(3).releaseForTransaction(MAX_HELD / 8);
+        assertThat(window().reserveForTransaction(1)).isNull();
+        assertThat(window().reserveForTransaction(MAX_HELD / 8))
                 .as("a refused message does not count")
                 .isNotNull();
     }
 
     @Test
     void aTransactionMayHoldOneMessageOfAnySize() {
-        assertThat(window().hold(HELD_MAX + 1)).isNull();
-        assertThat(window().hold(1)).isNotNull();
+        assertThat(window().reserveForTransaction(MAX_HELD + 1)).isNull();
+        assertThat(window().reserveForTransaction(1)).isNotNull();
     }
 
     @Test
@@ -91,15 +92,15 @@ class PublishWindowTest {
         PublishWindow window = window();
         PublisherConfirms confirms = new PublisherConfirms(window);
         for (int i = 0; i < 10; i++) {
-            confirms.routed(confirms.open(window.add(BYTES_MAX / 4)), 1);
+            confirms.onRouted(confirms.open(window.add(MAX_BYTES / 4)), 1);
         }
         confirms.abandon();
-        assertThat(window.messages()).isZero();
-        assertThat(pool.arePublishesOver()).isTrue();
+        assertThat(window.messageCount()).isZero();
+        assertThat(pool.isPublishLimitExceeded()).isTrue();
         for (long number = 1; number <= 10; number++) {
-            confirms.answered(number, true);
+            confirms.onResult(number, true);
         }
-        assertThat(pool.arePublishesOver()).isFalse();
+        assertThat(pool.isPublishLimitExceeded()).isFalse();
         assertThat(pool.bytes()).isZero();
     }
 

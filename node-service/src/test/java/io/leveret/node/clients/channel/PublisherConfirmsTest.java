@@ -26,14 +26,14 @@ class PublisherConfirmsTest {
         publish(3, 1);
         answer(1, 2, 3);
         assertThat(collect()).containsExactly("ack 3 multiple");
-        assertThat(window.messages()).isZero();
+        assertThat(window.messageCount()).isZero();
     }
 
     @Test
     void aFailedMoveToStalledIsRetried() {
         MessagePool.Share others = pool.share(MessagePool.Use.STALLED);
-        others.take(HeapBudget.MESSAGES.bytes());
-        confirms.routed(confirms.open(window.add(100_000)), 1);
+        others.forceAcquire(HeapBudget.MESSAGES.bytes());
+        confirms.onRouted(confirms.open(window.add(100_000)), 1);
         assertThat(confirms.moveToStalled()).isFalse();
 
         others.close();
@@ -44,7 +44,7 @@ class PublisherConfirmsTest {
 
     @Test
     void aClosedConnectionIsAccountedForExactly() {
-        confirms.routed(confirms.open(window.add(1_000)), 1);
+        confirms.onRouted(confirms.open(window.add(1_000)), 1);
         confirms.abandon();
 
         window.close();
@@ -68,7 +68,7 @@ class PublisherConfirmsTest {
     void oneNackNacksThePublish() {
         confirms.select();
         publish(3, 2);
-        confirms.answered(2, false);
+        confirms.onResult(2, false);
         answer(1, 1, 2, 3, 3);
         assertThat(collect()).containsExactly("ack 1", "nack 2", "ack 3");
     }
@@ -90,11 +90,11 @@ class PublisherConfirmsTest {
     void answersMayArriveDuringRouting() {
         confirms.select();
         long number = confirms.open(window.add(10));
-        confirms.answered(number, true);
+        confirms.onResult(number, true);
         assertThat(collect()).isEmpty();
-        confirms.routed(number, 2);
+        confirms.onRouted(number, 2);
         assertThat(collect()).isEmpty();
-        confirms.answered(number, true);
+        confirms.onResult(number, true);
         assertThat(collect()).containsExactly("ack 1");
     }
 
@@ -124,17 +124,17 @@ class PublisherConfirmsTest {
 
     @Test
     void theWindowFillsAndEmpties() {
-        publish(PublishWindow.MESSAGES_MAX - 1, 1);
+        publish(PublishWindow.MAX_MESSAGES - 1, 1);
         assertThat(window.isFull()).isFalse();
         publish(1, 1);
         assertThat(window.isFull()).isTrue();
-        for (int i = 1; i <= PublishWindow.MESSAGES_MAX / 2; i++) {
+        for (int i = 1; i <= PublishWindow.MAX_MESSAGES / 2; i++) {
             answer(i);
         }
         assertThat(window.isHalfEmpty()).isTrue();
         confirms.abandon();
-        assertThat(window.messages()).isZero();
-        confirms.open(window.add((int) PublishWindow.BYTES_MAX));
+        assertThat(window.messageCount()).isZero();
+        confirms.open(window.add((int) PublishWindow.MAX_BYTES));
         assertThat(window.isFull()).isTrue();
     }
 
@@ -156,7 +156,7 @@ class PublisherConfirmsTest {
             if (random.nextInt(3) == 0 && outstanding.size() < 500) {
                 int queues = random.nextInt(4);
                 long number = confirms.open(window.add(1));
-                confirms.routed(number, queues);
+                confirms.onRouted(number, queues);
                 published++;
                 left.put(number, queues);
                 verdicts.put(number, true);
@@ -166,13 +166,13 @@ class PublisherConfirmsTest {
                 long number = open.get(Math.min(open.size() - 1, random.nextInt(20)));
                 if (left.get(number) > 0) {
                     boolean isConfirmed = random.nextInt(10) != 0;
-                    confirms.answered(number, isConfirmed);
+                    confirms.onResult(number, isConfirmed);
                     left.merge(number, -1, Integer::sum);
                     verdicts.merge(number, isConfirmed, Boolean::logicalAnd);
                 }
             }
             if (random.nextInt(10) == 0) {
-                confirms.collect((tag, isMultiple, isConfirmed) -> {
+                confirms.flush((tag, isMultiple, isConfirmed) -> {
                     List<Long> covered = isMultiple ? new ArrayList<>(outstanding.headSet(tag, true)) : List.of(tag);
                     assertThat(covered).isNotEmpty();
                     for (long each : covered) {
@@ -189,19 +189,19 @@ class PublisherConfirmsTest {
 
     private void publish(int count, int queues) {
         for (int i = 0; i < count; i++) {
-            confirms.routed(confirms.open(window.add(1)), queues);
+            confirms.onRouted(confirms.open(window.add(1)), queues);
         }
     }
 
     private void answer(long... numbers) {
         for (long number : numbers) {
-            confirms.answered(number, true);
+            confirms.onResult(number, true);
         }
     }
 
     private List<String> collect() {
         List<String> found = new ArrayList<>();
-        confirms.collect((tag, isMultiple, isConfirmed) ->
+        confirms.flush((tag, isMultiple, isConfirmed) ->
                 found.add((isConfirmed ? "ack " : "nack ") + tag + (isMultiple ? " multiple" : "")));
         return found;
     }

@@ -12,7 +12,7 @@ class TransactionTest {
 
     private List<String> runs() {
         List<String> runs = new ArrayList<>();
-        transaction.forEachRun((source, from, to, what) -> runs.add(source + " " + from + "-" + to + " " + what));
+        transaction.forEachRange((source, from, to, what) -> runs.add(source + " " + from + "-" + to + " " + what));
         return runs;
     }
 
@@ -21,13 +21,13 @@ class TransactionTest {
         transaction.publish("one");
         transaction.settle(7, "a", 3, Settlement.ACK);
         transaction.publish("two");
-        assertThat(transaction.publishes()).isEqualTo(2);
-        assertThat(transaction.nextPublish()).isEqualTo("one");
-        assertThat(transaction.nextPublish()).isEqualTo("two");
-        assertThat(transaction.nextPublish()).isNull();
+        assertThat(transaction.publishCount()).isEqualTo(2);
+        assertThat(transaction.pollPublish()).isEqualTo("one");
+        assertThat(transaction.pollPublish()).isEqualTo("two");
+        assertThat(transaction.pollPublish()).isNull();
         assertThat(runs()).containsExactly("a 3-3 ACK");
-        transaction.done();
-        assertThat(transaction.publishes() + transaction.settlements()).isZero();
+        transaction.clear();
+        assertThat(transaction.publishCount() + transaction.settlementCount()).isZero();
     }
 
     @Test
@@ -48,18 +48,18 @@ class TransactionTest {
         List<String> restored = new ArrayList<>();
         transaction.rollback((tag, source, number) -> restored.add(tag + " " + source + " " + number));
         assertThat(restored).containsExactly("4 a 2", "3 b 1");
-        assertThat(transaction.publishes() + transaction.settlements()).isZero();
+        assertThat(transaction.publishCount() + transaction.settlementCount()).isZero();
         assertThat(runs()).isEmpty();
     }
 
     @Test
     void theNumberOfStepsIsBounded() {
-        for (int i = 0; i < Transaction.STEPS_MAX - 1; i++) {
+        for (int i = 0; i < Transaction.MAX_OPERATIONS - 1; i++) {
             assertThat(transaction.publish("x")).isTrue();
         }
         assertThat(transaction.settle(1, "a", 1, Settlement.ACK)).isTrue();
         assertThat(transaction.publish("x")).isFalse();
         assertThat(transaction.settle(2, "a", 2, Settlement.ACK)).isFalse();
-        assertThat(transaction.publishes() + transaction.settlements()).isEqualTo(Transaction.STEPS_MAX);
+        assertThat(transaction.publishCount() + transaction.settlementCount()).isEqualTo(Transaction.MAX_OPERATIONS);
     }
 }

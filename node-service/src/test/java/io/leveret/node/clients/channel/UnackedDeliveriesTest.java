@@ -52,7 +52,7 @@ class UnackedDeliveriesTest {
         assertThat(settle(2, true)).isEqualTo(-1);
         assertThat(settle(1, false)).isEqualTo(1);
         assertThat(settle(1, false)).isEqualTo(-1);
-        assertThat(unacked.skip()).isEqualTo(2);
+        assertThat(unacked.skipTag()).isEqualTo(2);
         assertThat(settle(2, false)).isEqualTo(-1);
         assertThat(settle(-1, false)).isEqualTo(-1);
     }
@@ -85,7 +85,7 @@ class UnackedDeliveriesTest {
                 model.put(tag, source.name + source.last);
                 tags.add(tag);
             } else if (choice == 10) {
-                tags.add(unacked.skip());
+                tags.add(unacked.skipTag());
             } else if (choice == 11 && !tags.isEmpty()) {
                 long tag = tags.get(Math.max(0, tags.size() - 1 - random.nextInt(30)));
                 boolean isMultiple = random.nextInt(20) == 0;

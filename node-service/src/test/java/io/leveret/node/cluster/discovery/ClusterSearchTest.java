@@ -43,7 +43,7 @@ class ClusterSearchTest {
                     .mapToObj(node -> search(node, isListed, FOUNDERS))
                     .toList();
             List<List<DiscoveryResponse>> said = new ArrayList<>();
-            searches.forEach(each -> said.add(new ArrayList<>(List.of(each.greeting()))));
+            searches.forEach(each -> said.add(new ArrayList<>(List.of(each.localResponse()))));
             Map<Integer, String> clusters = new HashMap<>();
             for (int step = 0; step < 10_000 && clusters.size() < NODES; step++) {
                 int node = random.nextInt(NODES);
@@ -54,8 +54,8 @@ class ClusterSearchTest {
                         .filter(each -> random.nextBoolean())
                         .map(each -> each.get(Math.max(0, each.size() - 1 - random.nextInt(2))))
                         .toList();
-                Optional<Roster> found = searches.get(node).round(answers);
-                DiscoveryResponse own = searches.get(node).greeting();
+                Optional<Roster> found = searches.get(node).processRound(answers);
+                DiscoveryResponse own = searches.get(node).localResponse();
                 found.ifPresent(each -> clusters.put(node, each.clusterId()));
                 said.get(node)
                         .add(found.map(each -> new DiscoveryResponse(own.node(), each.clusterId(), each.members()))
@@ -75,24 +75,24 @@ class ClusterSearchTest {
                 .toList();
 
         ClusterSearch search = search(0, true, FOUNDERS);
-        assertThat(search.canDoWithout(3, answers.subList(0, 1))).isFalse();
-        assertThat(search.canDoWithout(3, answers)).as("three of six").isFalse();
-        assertThat(search.canDoWithout(2, answers)).isTrue();
-        assertThat(search.round(answers)).map(Roster::members).contains(three);
+        assertThat(search.canFormWithout(3, answers.subList(0, 1))).isFalse();
+        assertThat(search.canFormWithout(3, answers)).as("three of six").isFalse();
+        assertThat(search.canFormWithout(2, answers)).isTrue();
+        assertThat(search.processRound(answers)).map(Roster::members).contains(three);
 
         ClusterSearch tooFew = search(0, true, 2);
-        assertThat(tooFew.canDoWithout(2, answers)).isFalse();
-        assertThat(tooFew.round(answers)).isEmpty();
+        assertThat(tooFew.canFormWithout(2, answers)).isFalse();
+        assertThat(tooFew.processRound(answers)).isEmpty();
     }
 
     @Test
     void aNodeDoesNotChooseBetweenTwoClusters() {
         ClusterSearch search = search(0, false, FOUNDERS);
 
-        assertThat(search.round(List.of(
+        assertThat(search.processRound(List.of(
                         new DiscoveryResponse(new NodeName("1"), "one", List.of()),
                         new DiscoveryResponse(new NodeName("2"), "other", List.of()))))
                 .isEmpty();
-        assertThat(search.obstacle()).contains("[1, 2] belong to different clusters");
+        assertThat(search.waitReason()).contains("[1, 2] belong to different clusters");
     }
 }

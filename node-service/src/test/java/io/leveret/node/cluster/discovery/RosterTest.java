@@ -26,7 +26,7 @@ class RosterTest {
     }
 
     @Test
-    void aClusterDoesNotGiveWayToTheOldFolderOfAMemberNorWithMembersOfItsOwn() {
+    void aClusterDoesNotGiveWayToTheOldDirectoryOfAMemberNorWithMembersOfItsOwn() {
         assertThat(mustYield("abc", "abcde", "c")).isFalse();
         assertThat(mustYield("abc", "abc", "c")).isFalse();
         assertThat(mustYield("ax", "abc", "b")).isFalse();

@@ -167,7 +167,7 @@ class RoutingLeaseTest {
 
     @Test
     void theWireFormatIsStable() {
-        int hash = LeaseGrantor.hash(Set.of(b.name, a.name));
+        int hash = LeaseGrantor.hashVoters(Set.of(b.name, a.name));
         Grant grant = new Grant(hash, new LogPosition(1, 2, 3));
         Ack ack = new Ack(hash, 5, Map.of(c.name, 300L));
 

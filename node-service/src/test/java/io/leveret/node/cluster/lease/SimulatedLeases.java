@@ -232,7 +232,7 @@ final class SimulatedLeases {
         }
 
         @Override
-        public CompletionStage<?> reach(LogPosition point) {
+        public CompletionStage<?> whenApplied(LogPosition point) {
             if (point.index() <= applied) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -293,7 +293,7 @@ final class SimulatedLeases {
         }
 
         @Override
-        public boolean isInside() {
+        public boolean inExecutor() {
             return false;
         }
 

@@ -74,12 +74,12 @@ class HazelcastMembershipTest {
         List<String> events = new CopyOnWriteArrayList<>();
         a.addListener(new MembershipListener() {
             @Override
-            public void appeared(Member member) {
+            public void onMemberAdded(Member member) {
                 events.add("+" + member.node() + " " + member.boot() + " " + member.addresses());
             }
 
             @Override
-            public void vanished(Member member) {
+            public void onMemberRemoved(Member member) {
                 events.add("-" + member.node() + " " + member.boot());
             }
         });

@@ -25,8 +25,8 @@ class MemberListTest {
     /** The start reads the list of members. Before it stores the list, an event reports a new member. */
     @Test
     void anOlderListDoesNotReplaceANewerOne() throws InterruptedException {
-        Thread later = new Thread(() -> list.compare(() -> seen("a", "b")));
-        list.compare(() -> {
+        Thread later = new Thread(() -> list.refresh(() -> seen("a", "b")));
+        list.refresh(() -> {
             later.start();
             await().until(() ->
                     later.getState() == Thread.State.BLOCKED || later.getState() == Thread.State.TERMINATED);

@@ -79,11 +79,11 @@ class ClusterImageTest {
     @Test
     void resultsOfAClientAreBounded() {
         ClusterImage image = ClusterImage.EMPTY;
-        int count = ClusterEdit.RESULTS_PER_CLIENT_MAX + 100;
+        int count = ClusterEdit.MAX_RESULTS_PER_CLIENT + 100;
         for (int i = 1; i <= count; i++) {
             image = image.apply(i, op(1, i, 1), deleteVhost("none")).image();
         }
-        assertThat(image.results.get(n("a")).byNumber()).hasSize(ClusterEdit.RESULTS_PER_CLIENT_MAX);
+        assertThat(image.results.get(n("a")).byNumber()).hasSize(ClusterEdit.MAX_RESULTS_PER_CLIENT);
     }
 
     @Test
@@ -138,8 +138,8 @@ class ClusterImageTest {
                 CommandCodec.Proposal proposal = new CommandCodec.Proposal(op(1, index, index), command);
                 CommandCodec.Proposal read = CommandCodec.decode(CommandCodec.encode(proposal));
                 ClusterImage before = one;
-                one = one.apply(index, proposal.op(), command).image();
-                two = two.apply(index, read.op(), read.command()).image();
+                one = one.apply(index, proposal.proposalId(), command).image();
+                two = two.apply(index, read.proposalId(), read.command()).image();
                 String where = "-Dmetadata.seed=" + seed + ", entry " + index + ": " + command;
                 RandomCommands.check(before, one, where);
                 if (random.nextInt(40) == 0) {
@@ -254,9 +254,9 @@ class ClusterImageTest {
 
     private static void assertEveryFlipIsFound(byte[] bytes, Function<byte[], ?> decode) {
         for (int i = 0; i < bytes.length; i++) {
-            byte[] damaged = bytes.clone();
-            damaged[i] ^= 4;
-            assertThatThrownBy(() -> decode.apply(damaged)).isInstanceOf(CodecException.class);
+            byte[] corrupt = bytes.clone();
+            corrupt[i] ^= 4;
+            assertThatThrownBy(() -> decode.apply(corrupt)).isInstanceOf(CodecException.class);
         }
     }
 }

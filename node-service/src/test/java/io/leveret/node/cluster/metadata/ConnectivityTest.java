@@ -49,7 +49,9 @@ class ConnectivityTest {
         assertThat(forecast.networkProblems()).singleElement().asString().startsWith("a and c are running, but");
         QuorumRisk risk = QuorumRisk.ofStop(n("b"), voters(), s.image, broken("ac"));
         assertThat(risk).isNotNull();
-        assertThat(risk.isLasting()).as("await_online_quorum_plus_one gives up").isFalse();
+        assertThat(risk.isPermanent())
+                .as("await_online_quorum_plus_one gives up")
+                .isFalse();
     }
 
     @Test
@@ -69,9 +71,9 @@ class ConnectivityTest {
         s.up("c", 1);
         mirrored("q", "a", "c");
 
-        assertThat(stop(Connectivity.COMPLETE, "a").isSafe()).isTrue();
+        assertThat(stop(Connectivity.FULLY_CONNECTED, "a").isSafe()).isTrue();
         assertThat(stop(broken("ac"), "a").isSafe()).isFalse();
-        assertThat(new DepartureForecast(s.image, broken("ac"), Departure.STOP, List.of(n("a"))).mirrorCritical())
+        assertThat(new DepartureForecast(s.image, broken("ac"), Departure.STOP, List.of(n("a"))).mirrorCriticalQueues())
                 .hasSize(1);
     }
 
@@ -133,7 +135,7 @@ class ConnectivityTest {
         assertThat(isReady(rule, "c", broken("ac"), false)).isTrue();
         assertThat(isReady(rule, "c", broken("ac"), true)).isFalse();
         assertThat(isReady(rule, "c", broken("ac"), false)).isFalse();
-        assertThat(isReady(rule, "c", Connectivity.COMPLETE, false)).isTrue();
+        assertThat(isReady(rule, "c", Connectivity.FULLY_CONNECTED, false)).isTrue();
     }
 
     @Test
@@ -211,7 +213,7 @@ class ConnectivityTest {
 
     private SafetyReason reason(String queue, Connectivity links) {
         return new QueueSafetyClassifier(s.image, links, voters(), true)
-                .of(new SafetyAnalysis(s.image).of(s.queue(queue)), LeaderState.SERVING)
+                .classify(new SafetyAnalysis(s.image).conditionOf(s.queue(queue)), LeaderState.SERVING)
                 .knownReason();
     }
 

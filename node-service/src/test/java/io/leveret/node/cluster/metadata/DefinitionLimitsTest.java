@@ -39,7 +39,7 @@ class DefinitionLimitsTest {
         return limits.admit(change, image, () -> {
                     ClusterImage.Applied applied = image.apply(image.index() + 1, new ClusterCommand.Define(change));
                     image = applied.image();
-                    limits.changed(applied.delta(), image);
+                    limits.onMetadataChanged(applied.delta(), image);
                     return CompletableFuture.completedFuture(applied.outcome());
                 })
                 .toCompletableFuture()
@@ -72,7 +72,7 @@ class DefinitionLimitsTest {
             submit(binding("k" + i));
         }
 
-        assertThat(limits.used(image)).isBetween(HEAP_BYTES / 2 - 101_000, HEAP_BYTES / 2);
+        assertThat(limits.usedBytes(image)).isBetween(HEAP_BYTES / 2 - 101_000, HEAP_BYTES / 2);
         QueueDefinition queue = new QueueDefinition(new QueueName(VHOST, "q"), true, false, false, LARGE);
         for (DefinitionChange each :
                 List.of(binding("new"), exchange("new"), new DefinitionChange.DeclareQueue(queue, null))) {
@@ -91,11 +91,11 @@ class DefinitionLimitsTest {
         submit(binding("k"));
         DefinitionLimits restarted = new DefinitionLimits(SELF, HEAP_BYTES);
 
-        restarted.changed(ClusterDelta.RELOAD, image);
+        restarted.onMetadataChanged(ClusterDelta.RELOAD, image);
 
-        assertThat(restarted.used(image)).isEqualTo(limits.used(image));
+        assertThat(restarted.usedBytes(image)).isEqualTo(limits.usedBytes(image));
         submit(new DefinitionChange.DeleteVhost(VHOST));
-        assertThat(limits.used(image)).isZero();
+        assertThat(limits.usedBytes(image)).isZero();
     }
 
     @Test
@@ -113,7 +113,7 @@ class DefinitionLimitsTest {
 
     @Test
     void aVhostHasALimitedNumberOfPolicies() {
-        for (int i = 0; i < DefinitionLimits.SETTINGS_MAX; i++) {
+        for (int i = 0; i < DefinitionLimits.MAX_SETTINGS; i++) {
             submit(policy("p" + i, Map.of()));
         }
 
@@ -127,7 +127,7 @@ class DefinitionLimitsTest {
         submit(new DefinitionChange.PutUser(new UserDefinition(user, "", PasswordHash.SHA_256, List.of())));
         Outcome parameter = Outcome.CREATED;
         Outcome permission = Outcome.CREATED;
-        for (int i = 0; i <= DefinitionLimits.SETTINGS_MAX; i++) {
+        for (int i = 0; i <= DefinitionLimits.MAX_SETTINGS; i++) {
             parameter = submit(new DefinitionChange.PutGlobalParameter("p" + i, "x"));
             permission = submit(new DefinitionChange.PutTopicPermission(
                     new TopicPermissionDefinition(user, VHOST, "e" + i, "", "")));
@@ -158,7 +158,7 @@ class DefinitionLimitsTest {
             submit(exchange("e" + i));
         }
 
-        assertThat(limits.used(image)).isBetween(HEAP_BYTES / 8 - 101_000, HEAP_BYTES / 8);
+        assertThat(limits.usedBytes(image)).isBetween(HEAP_BYTES / 8 - 101_000, HEAP_BYTES / 8);
         assertThat(submit(exchange("new")).requireRefusal().reason())
                 .contains("2 MiB, the heap that its clients leave");
     }

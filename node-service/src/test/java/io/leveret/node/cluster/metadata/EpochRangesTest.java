@@ -57,8 +57,8 @@ class EpochRangesTest {
                 .withUsers(List.of("u"))
                 .with(new VhostReplicationState.Pair("p", 2))
                 .with(new VhostReplicationState.ReplicationProgress(3, activeBase, 5, 6))
-                .withEpochBase(EpochRanges.above(image, VHOST, activeBase, 5))
-                .revised();
+                .withEpochBase(EpochRanges.requiredPassiveBase(image, VHOST, activeBase, 5))
+                .nextRevision();
         apply(new ClusterCommand.Define(new DefinitionChange.SetReplication(VHOST, next)));
         return next;
     }
@@ -82,7 +82,7 @@ class EpochRangesTest {
     void aQueueThatIsDeclaredAgainUsesNewMessageIds() {
         VhostReplicationState passive = follow(0);
         apply(new ClusterCommand.Define(new DefinitionChange.SetReplication(
-                VHOST, passive.with(VhostReplicationState.Role.ACTIVE).revised())));
+                VHOST, passive.with(VhostReplicationState.Role.ACTIVE).nextRevision())));
         long before = epoch();
 
         apply(new ClusterCommand.Define(new DefinitionChange.DeleteQueue(QUEUE)));
@@ -106,10 +106,10 @@ class EpochRangesTest {
     void aStaleLinkChangesNothingAfterAPromotion() {
         VhostReplicationState passive = follow(0);
         apply(new ClusterCommand.Define(new DefinitionChange.SetReplication(
-                VHOST, passive.with(VhostReplicationState.Role.ACTIVE).revised())));
+                VHOST, passive.with(VhostReplicationState.Role.ACTIVE).nextRevision())));
 
         for (DefinitionChange late : List.of(
-                new DefinitionChange.SetReplication(VHOST, passive.revised()),
+                new DefinitionChange.SetReplication(VHOST, passive.nextRevision()),
                 new DefinitionChange.Replicated(VHOST, new DefinitionChange.DeleteQueue(QUEUE)))) {
             RecordWriter out = new RecordWriter();
             ChangeCodec.write(out, late);

@@ -72,7 +72,7 @@ class EvictionRulesTest {
     }
 
     private void enableZoneAwareness() {
-        it.apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.ZONE_AWARE_EVICTION.flag())));
+        it.apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.ZONE_AWARE_EVICTION.flag())));
     }
 
     @Test
@@ -116,15 +116,17 @@ class EvictionRulesTest {
         it.declare("led in the west", true, "c", "a", "b");
         ClusterImage mixed = it.image;
 
-        assertThat(EvictionRules.endangersZones(mixed, new Evict(n("b"), 1, n("a"))))
+        assertThat(EvictionRules.breaksZoneRedundancy(mixed, new Evict(n("b"), 1, n("a"))))
                 .isFalse();
-        assertThat(EvictionRules.endangersZones(mixed, new Evict(n("c"), 1, n("a"))))
+        assertThat(EvictionRules.breaksZoneRedundancy(mixed, new Evict(n("c"), 1, n("a"))))
                 .isTrue();
-        assertThat(EvictionRules.endangersZones(mixed, new TakeOver(n("a"), 1))).isFalse();
-        assertThat(EvictionRules.endangersZones(mixed, new TakeOver(n("c"), 1))).isTrue();
+        assertThat(EvictionRules.breaksZoneRedundancy(mixed, new TakeOver(n("a"), 1)))
+                .isFalse();
+        assertThat(EvictionRules.breaksZoneRedundancy(mixed, new TakeOver(n("c"), 1)))
+                .isTrue();
         assertThat(evict("c")).as("as release 1.1.0 applies it").isTrue();
         enableZoneAwareness();
-        assertThat(EvictionRules.endangersZones(it.image, new TakeOver(n("c"), 1)))
+        assertThat(EvictionRules.breaksZoneRedundancy(it.image, new TakeOver(n("c"), 1)))
                 .isFalse();
     }
 

@@ -32,11 +32,11 @@ class FeatureFlagsTest {
         work(node, boot);
         work(node, boot);
         work(node, boot);
-        assertThat(flags.due(node, boot, "new", "east")).isEmpty();
+        assertThat(flags.changesToPropose(node, boot, "new", "east")).isEmpty();
     }
 
     private void work(NodeName node, long boot) {
-        flags.due(node, boot, "new", "east").forEach(each -> apply(new ClusterCommand.Define(each)));
+        flags.changesToPropose(node, boot, "new", "east").forEach(each -> apply(new ClusterCommand.Define(each)));
     }
 
     @Test
@@ -45,10 +45,10 @@ class FeatureFlagsTest {
         startNew(A, 1);
         startOld(A, 2);
         startNew(B, 2);
-        assertThat(flags.enabled()).isEmpty();
-        assertThat(flags.lacking(FEATURE)).containsExactly(A);
+        assertThat(flags.enabledFlags()).isEmpty();
+        assertThat(flags.nodesLacking(FEATURE)).containsExactly(A);
         assertThat(flags.version(A)).isNull();
-        assertThat(flags.due(A, 1, "new", "east"))
+        assertThat(flags.changesToPropose(A, 1, "new", "east"))
                 .as("an earlier process has no say")
                 .isEmpty();
 
@@ -65,7 +65,7 @@ class FeatureFlagsTest {
         work(A, 1);
         startOld(A, 2);
         assertThat(flags.image().zones()).containsExactly(Map.entry("east", List.of(A, B)));
-        flags.due(A, 2, "new", null).forEach(each -> apply(new ClusterCommand.Define(each)));
+        flags.changesToPropose(A, 2, "new", null).forEach(each -> apply(new ClusterCommand.Define(each)));
         assertThat(flags.image().zone(A)).isNull();
     }
 
@@ -74,7 +74,7 @@ class FeatureFlagsTest {
         startOld(B, 1);
         apply(new ClusterCommand.NodeDown(B, 1));
         startNew(A, 1);
-        assertThat(flags.enabled()).isEmpty();
+        assertThat(flags.enabledFlags()).isEmpty();
 
         apply(new ClusterCommand.ForgetNode(B));
         work(A, 1);
@@ -85,7 +85,7 @@ class FeatureFlagsTest {
     void aMemberCountsBeforeItsFirstStartAndLeavesNothingBehind() {
         apply(new ClusterCommand.PutAddress(MemberAddress.parse("b=nowhere.invalid"), List.of()));
         startNew(A, 1);
-        assertThat(flags.enabled()).isEmpty();
+        assertThat(flags.enabledFlags()).isEmpty();
 
         startNew(B, 1);
         work(A, 1);

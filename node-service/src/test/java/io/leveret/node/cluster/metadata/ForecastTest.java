@@ -44,12 +44,12 @@ class ForecastTest {
     }
 
     private QueueCondition condition() {
-        return new SafetyAnalysis(s.image).of(s.queue("q"));
+        return new SafetyAnalysis(s.image).conditionOf(s.queue("q"));
     }
 
     private SafetyReason reason() {
-        return new QueueSafetyClassifier(s.image, Connectivity.COMPLETE, VOTERS, true)
-                .of(condition(), LeaderState.SERVING)
+        return new QueueSafetyClassifier(s.image, Connectivity.FULLY_CONNECTED, VOTERS, true)
+                .classify(condition(), LeaderState.SERVING)
                 .knownReason();
     }
 
@@ -63,15 +63,15 @@ class ForecastTest {
         assertThat(reason()).isEqualTo(SafetyReason.NOT_SYNCHRONISED);
         s.policy(Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
         assertThat(reason()).isEqualTo(SafetyReason.SYNCING);
-        assertThat(new QueueSafetyClassifier(s.image, Connectivity.COMPLETE, VOTERS, true)
-                        .of(condition(), LeaderState.NOT_SYNCHRONISING)
+        assertThat(new QueueSafetyClassifier(s.image, Connectivity.FULLY_CONNECTED, VOTERS, true)
+                        .classify(condition(), LeaderState.NOT_SYNCHRONISING)
                         .knownReason())
                 .as("after cancel_sync_queue")
                 .isEqualTo(SafetyReason.NOT_SYNCHRONISED);
         s.join("q", "b");
         assertThat(reason()).isEqualTo(SafetyReason.MIRRORED);
-        assertThat(new QueueSafetyClassifier(s.image, Connectivity.COMPLETE, VOTERS, false)
-                        .of(condition(), LeaderState.SERVING)
+        assertThat(new QueueSafetyClassifier(s.image, Connectivity.FULLY_CONNECTED, VOTERS, false)
+                        .classify(condition(), LeaderState.SERVING)
                         .knownReason())
                 .isEqualTo(SafetyReason.NO_MAJORITY);
         s.policy(Map.of("ha-mode", "all", "ha-min-in-sync", 2L));
@@ -145,8 +145,11 @@ class ForecastTest {
         s.policy(Map.of("ha-mode", "exactly", "ha-params", 3L, "ha-min-in-sync", 2L));
         s.declare("q", true, "a", "b", "c");
         assertThat(new QueueSafetyClassifier(
-                                s.image, Connectivity.COMPLETE, s.image.nodes().keySet(), true)
-                        .of(condition(), LeaderState.SERVING)
+                                s.image,
+                                Connectivity.FULLY_CONNECTED,
+                                s.image.nodes().keySet(),
+                                true)
+                        .classify(condition(), LeaderState.SERVING)
                         .knownReason())
                 .isEqualTo(SafetyReason.QUORUM_IN_ZONE);
     }
@@ -156,8 +159,8 @@ class ForecastTest {
         s.policy(Map.of("ha-mode", "nodes", "ha-params", List.of("a", "c")));
         s.declare("q", true, "a", "b");
         s.add("q", "c");
-        assertThat(DrainForecast.of(s.image, n("a"), false).staying()).containsExactly(Scenario.q("q"));
-        assertThat(DrainForecast.of(s.image, n("a"), true).moving()).isOne();
+        assertThat(DrainForecast.of(s.image, n("a"), false).unmovableQueues()).containsExactly(Scenario.q("q"));
+        assertThat(DrainForecast.of(s.image, n("a"), true).movableCount()).isOne();
     }
 
     @Test
@@ -168,7 +171,7 @@ class ForecastTest {
         SafetyAnalysis next = new SafetyAnalysis(s.image);
         assertThat(Stream.of("q", "r")
                         .map(s::queue)
-                        .map(each -> PolicyForecast.of(now.of(each), next.of(each), true)
+                        .map(each -> PolicyForecast.of(now.conditionOf(each), next.conditionOf(each), true)
                                 .target()))
                 .containsExactly(List.of(n("a"), n("b")), List.of(n("a"), n("c")));
     }
@@ -202,9 +205,9 @@ class ForecastTest {
         s.down("a", 1);
         s.open("q");
         s.up("a", 2);
-        assertThat(without(Departure.STOP, "a").mirrorCritical()).hasSize(1);
+        assertThat(without(Departure.STOP, "a").mirrorCriticalQueues()).hasSize(1);
         s.merged("q", "a");
-        assertThat(without(Departure.STOP, "a").mirrorCritical()).isEmpty();
+        assertThat(without(Departure.STOP, "a").mirrorCriticalQueues()).isEmpty();
     }
 
     @Test

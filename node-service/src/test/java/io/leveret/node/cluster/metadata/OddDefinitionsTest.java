@@ -106,7 +106,7 @@ class OddDefinitionsTest {
         byte[] entry;
         try {
             // The floor stays, so that the images keep all outcomes.
-            entry = CommandCodec.encodeReadable(
+            entry = CommandCodec.encodeAndVerify(
                     new Proposal(new ProposalId(NODES.get(0), new UUID(0, 0), 1, index, 0), command));
         } catch (CodecException neverProposed) {
             return;
@@ -117,11 +117,11 @@ class OddDefinitionsTest {
 
     private ClusterImage applied(ClusterImage before, byte[] entry) {
         Proposal proposal = CommandCodec.decode(entry);
-        ClusterImage.Applied applied = before.apply(index, proposal.op(), proposal.command());
-        if (applied.fault() != null) {
+        ClusterImage.Applied applied = before.apply(index, proposal.proposalId(), proposal.command());
+        if (applied.error() != null) {
             // The name of its delay queue would be too long, which a declaration checks.
             assertThat(proposal.command())
-                    .as("%s", applied.fault())
+                    .as("%s", applied.error())
                     .asString()
                     .contains("DeclareExchange", DelayQueue.TYPE);
             assertThat(applied.image().definitions()).isSameAs(before.definitions());
@@ -136,19 +136,19 @@ class OddDefinitionsTest {
         DefinitionsImage definitions = image.definitions();
         SafetyAnalysis safety = new SafetyAnalysis(image);
         QueueSafetyClassifier verdicts = new QueueSafetyClassifier(
-                image, Connectivity.COMPLETE, image.nodes().keySet(), true);
+                image, Connectivity.FULLY_CONNECTED, image.nodes().keySet(), true);
         for (QueuePlacement each : image.placements().values()) {
             QueueDefinition queue = definitions.queue(each.queue());
             EffectivePolicy policy = policies.forQueue(definitions, queue);
             QueueSettings.of(queue.arguments(), policy.definition());
             DeadLetterTarget.of(queue, policy);
-            PlacementPlanner.next(new PlannedLoads(image), each, policy.mirroring());
-            verdicts.of(safety.of(each), QueueSafetyClassifier.LeaderState.SERVING);
-            PolicyForecast.of(safety.of(each), safety.of(each), false);
+            PlacementPlanner.nextStep(new PlannedLoads(image), each, policy.mirroring());
+            verdicts.classify(safety.conditionOf(each), QueueSafetyClassifier.LeaderState.SERVING);
+            PolicyForecast.of(safety.conditionOf(each), safety.conditionOf(each), false);
         }
-        forecast.rebalance(image, queue -> 1, true);
-        VHOSTS.forEach(
-                vhost -> definitions.policies(vhost).values().forEach(each -> PolicyDiagnostics.of(each, definitions)));
+        forecast.preview(image, queue -> 1, true);
+        VHOSTS.forEach(vhost ->
+                definitions.policies(vhost).values().forEach(each -> PolicyDiagnostics.diagnose(each, definitions)));
     }
 
     private Randomness chance() {

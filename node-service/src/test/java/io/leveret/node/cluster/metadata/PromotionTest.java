@@ -196,7 +196,7 @@ class PromotionTest {
     }
 
     @Test
-    void aDamagedReplicaAffectsOnlyItsQueue() {
+    void aCorruptReplicaAffectsOnlyItsQueue() {
         s.declare("other", true, "a");
         s.declare("bad", true, "a", "b");
         s.shrink("bad", "b");
@@ -206,7 +206,7 @@ class PromotionTest {
     }
 
     @Test
-    void aDamagedReplicaDoesNotLeadWhileAnIntactOneMayReturn() {
+    void aCorruptReplicaDoesNotLeadWhileAnIntactOneMayReturn() {
         s.policy(WHEN_SYNCED);
         s.declare("two", true, "a", "b");
         s.down("a", 1);
@@ -219,7 +219,7 @@ class PromotionTest {
     }
 
     @Test
-    void aDamagedReplicaWithoutAnotherCopyLeads() {
+    void aCorruptReplicaWithoutAnotherCopyLeads() {
         s.policy(WHEN_SYNCED);
         s.declare("one", true, "a");
         long generation = s.queue("one").replica(n("a")).generation();

@@ -326,7 +326,7 @@ class QueueRulesTest {
                 .as("while nodes of 0.3.0 would promote, the operator is asked")
                 .containsExactly(new AtRiskQueue(q("q"), AtRiskQueue.Kind.STALE_PROMOTION));
 
-        s.apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.DISK_RECOVERY.flag())));
+        s.apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.DISK_RECOVERY.flag())));
         assertThat(AtRiskQueue.of(s.image, n("c"))).isEmpty();
         s.apply(new ClusterCommand.ForgetNode(n("c")));
         assertThat(s.queue("q").leader()).isNull();
@@ -337,12 +337,12 @@ class QueueRulesTest {
     @Test
     void ofTwoNodesThatLeaveAtOnceTheOneWithTheLastWholeCopyStays() {
         s.shrink("q", "c");
-        assertThat(s.image.queuesNeeding(n("a"))).isEmpty();
-        assertThat(s.image.queuesNeeding(n("b"))).isEmpty();
+        assertThat(s.image.queuesDependingOn(n("a"))).isEmpty();
+        assertThat(s.image.queuesDependingOn(n("b"))).isEmpty();
 
         s.leave("b", 1);
         assertThat(s.apply(new ClusterCommand.LeaveCluster(n("b")))).isEqualTo(Outcome.DELETED);
-        assertThat(s.image.queuesNeeding(n("a"))).containsExactly(q("q"));
+        assertThat(s.image.queuesDependingOn(n("a"))).containsExactly(q("q"));
         s.leave("a", 1);
         assertThat(s.apply(new ClusterCommand.LeaveCluster(n("a"))).isRefused()).isTrue();
     }
@@ -354,10 +354,10 @@ class QueueRulesTest {
         s.down("a", 1);
         s.open("q");
         s.up("a", 2);
-        assertThat(s.image.queuesNeeding(n("a"))).containsExactly(q("q"));
+        assertThat(s.image.queuesDependingOn(n("a"))).containsExactly(q("q"));
 
         s.merged("q", "a");
-        assertThat(s.image.queuesNeeding(n("a"))).isEmpty();
+        assertThat(s.image.queuesDependingOn(n("a"))).isEmpty();
     }
 
     @Test

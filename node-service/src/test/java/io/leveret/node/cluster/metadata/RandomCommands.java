@@ -46,7 +46,7 @@ final class RandomCommands {
         return switch (random.nextInt(10)) {
             case 0, 1 ->
                 new ClusterCommand.NodeUp(
-                        node, boot + random.nextInt(2), store, NodeRole.BROKER, damaged(random, image));
+                        node, boot + random.nextInt(2), store, NodeRole.BROKER, corrupt(random, image));
             case 2 -> new ClusterCommand.NodeDown(node, boot);
             case 6 -> new ClusterCommand.TakeTask("task" + random.nextInt(3), node, boot - random.nextInt(2));
             case 7 -> new ClusterCommand.LeaveTask("task" + random.nextInt(3), node, boot);
@@ -70,7 +70,7 @@ final class RandomCommands {
         };
     }
 
-    private static Set<Long> damaged(Random random, ClusterImage image) {
+    private static Set<Long> corrupt(Random random, ClusterImage image) {
         return image.placements().isEmpty() || random.nextInt(10) != 0
                 ? Set.of()
                 : Set.of(image.placements().values().iterator().next().incarnation());
@@ -173,7 +173,7 @@ final class RandomCommands {
         Set<Long> earlier = new HashSet<>(generations(before));
         List<Long> now = generations(after);
         assertThat(now).as(where).doesNotHaveDuplicates();
-        assertThat(now).as(where).allMatch(each -> earlier.contains(each) || each > before.lastReplica);
+        assertThat(now).as(where).allMatch(each -> earlier.contains(each) || each > before.lastReplicaGeneration);
     }
 
     private static List<Long> generations(ClusterImage image) {

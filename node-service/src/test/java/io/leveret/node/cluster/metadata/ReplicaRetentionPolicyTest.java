@@ -32,11 +32,11 @@ class ReplicaRetentionPolicyTest {
     }
 
     private Verdict verdict(StoredReplica stored, boolean isReturning) {
-        return retention().atStart(List.of(stored), isReturning).get(stored.generation());
+        return retention().verdictsAtStartup(List.of(stored), isReturning).get(stored.generation());
     }
 
     private void enable() {
-        s.apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.DISK_RECOVERY.flag())));
+        s.apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.DISK_RECOVERY.flag())));
     }
 
     @Test

@@ -53,9 +53,9 @@ public final class Scenario {
         return up(node, boot, 0, Set.of());
     }
 
-    Outcome up(String node, long boot, int store, Set<Long> damaged) {
+    Outcome up(String node, long boot, int store, Set<Long> corrupt) {
         return apply(
-                new ClusterCommand.NodeUp(n(node), boot, new UUID(node.charAt(0), store), NodeRole.BROKER, damaged));
+                new ClusterCommand.NodeUp(n(node), boot, new UUID(node.charAt(0), store), NodeRole.BROKER, corrupt));
     }
 
     Outcome down(String node, long boot) {

@@ -142,10 +142,10 @@ public final class SharedMetadata {
         private void hear(Entry entry) {
             if (!isClosed && !isCutOff) {
                 applying.execute(() -> {
-                    earlyListeners.forEach(each -> each.changed(entry.delta(), entry.image()));
+                    earlyListeners.forEach(each -> each.onMetadataChanged(entry.delta(), entry.image()));
                     applied = entry.image();
-                    listeners.forEach(each -> each.changed(entry.delta(), entry.image()));
-                    definitionsListeners.forEach(each -> each.changed(
+                    listeners.forEach(each -> each.onMetadataChanged(entry.delta(), entry.image()));
+                    definitionsListeners.forEach(each -> each.onChanged(
                             entry.delta().definitions(), entry.image().definitions()));
                 });
             }
@@ -196,15 +196,15 @@ public final class SharedMetadata {
             hasMajority = isThere;
             for (MajorityListener each : majorityListeners) {
                 if (isThere) {
-                    each.majorityBack();
+                    each.onMajorityRegained();
                 } else {
-                    each.majorityLost();
+                    each.onMajorityLost();
                 }
             }
         }
 
         @Override
-        public CompletionStage<?> voteEnded(NodeName forgotten) {
+        public CompletionStage<?> whenVoterRemoved(NodeName forgotten) {
             return CompletableFuture.completedFuture(true);
         }
 
@@ -234,7 +234,7 @@ public final class SharedMetadata {
         }
 
         @Override
-        public boolean isAnsweredBy(NodeName node) {
+        public boolean hasRecentResponseFrom(NodeName node) {
             return false;
         }
 
@@ -259,7 +259,7 @@ public final class SharedMetadata {
         }
 
         @Override
-        public CompletionStage<DefinitionsImage> upToDate() {
+        public CompletionStage<DefinitionsImage> fetchLatest() {
             return clusterUpToDate().thenApply(ClusterImage::definitions);
         }
 

@@ -61,7 +61,7 @@ class TransientExchangeTest {
 
     @Test
     void neitherARollingRestartNorASilentNodeDeletesThem() {
-        define(FeatureFlags.enabling(Feature.TRANSIENT_EXCHANGES.flag()));
+        define(FeatureFlags.changeToEnable(Feature.TRANSIENT_EXCHANGES.flag()));
         restart("a");
         restart("b");
         s.down("c", 1);
@@ -72,7 +72,7 @@ class TransientExchangeTest {
 
     @Test
     void theyAreDeletedOnlyIfNoOtherProcessHasComeUp() {
-        define(FeatureFlags.enabling(Feature.TRANSIENT_EXCHANGES.flag()));
+        define(FeatureFlags.changeToEnable(Feature.TRANSIENT_EXCHANGES.flag()));
         s.down("c", 1);
         s.up("b", 2);
 

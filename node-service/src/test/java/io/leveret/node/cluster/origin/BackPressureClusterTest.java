@@ -100,7 +100,7 @@ class BackPressureClusterTest {
         cluster.enable(Feature.SHARED_BODIES);
         cluster.node("b").diskHangs(true);
         List<TestPublisher> publishers =
-                fanOut("c", message('x').shared(), message('y').shared());
+                fanOut("c", message('x').asShared(), message('y').asShared());
         await().until(() -> heldBytes("b") > WINDOW_BYTES / 4);
 
         cluster.kill("a");
@@ -175,18 +175,18 @@ class BackPressureClusterTest {
         cluster.enable(Feature.SHARED_BODIES);
         cluster.kill("b");
         awaitConfirms(fanOut("a", ClusterFixture.message("missing", true)), 1);
-        cluster.node("a").replicas.pauseBackfill(true);
+        cluster.node("a").replicas.setBackfillPaused(true);
         cluster.start("b");
         await().until(() -> QUEUES.stream().allMatch(this::isSynchronising));
         cluster.node("b").diskHangs(true);
 
         for (char letter = 'a'; letter < 'f'; letter++) {
-            awaitConfirms(fanOut("a", message(letter).shared()), 1);
+            awaitConfirms(fanOut("a", message(letter).asShared()), 1);
         }
 
         assertThat(heldBytes("b")).isLessThan(4 * WINDOW_BYTES);
         cluster.node("b").diskHangs(false);
-        cluster.node("a").replicas.pauseBackfill(false);
+        cluster.node("a").replicas.setBackfillPaused(false);
         QUEUES.forEach(each -> cluster.awaitInSync(each, "a", "b"));
     }
 
@@ -195,7 +195,7 @@ class BackPressureClusterTest {
         cluster.enable(Feature.SHARED_BODIES);
         List<PeerLink> links = List.of(cluster.link("a", "c"), cluster.link("b", "a"));
 
-        awaitConfirms(fanOut("c", message('x').shared()), 1);
+        awaitConfirms(fanOut("c", message('x').asShared()), 1);
 
         // A pause of the machine may let the cache expire.
         assertThat(links)
@@ -206,7 +206,7 @@ class BackPressureClusterTest {
 
     @Test
     void bodiesAreCopiedUntilTheFeatureFlagIsEnabled() {
-        awaitConfirms(fanOut("c", message('x').shared()), 1);
+        awaitConfirms(fanOut("c", message('x').asShared()), 1);
 
         for (PeerLink each : List.of(cluster.link("a", "c"), cluster.link("b", "a"))) {
             assertThat(LinkProbe.receivedBytes(each)).isGreaterThan((long) QUEUES.size() * BODY_BYTES);
@@ -217,13 +217,13 @@ class BackPressureClusterTest {
     void aReturningMirrorIsBackfilledAFewQueuesAtATime() throws IOException {
         cluster.kill("b");
         awaitConfirms(fanOut("a", message('w'), message('x'), message('y'), message('z')), 4);
-        cluster.node("a").replicas.pauseBackfill(true);
+        cluster.node("a").replicas.setBackfillPaused(true);
         cluster.start("b");
         PeerLink link = cluster.link("a", "b");
         await().until(() -> QUEUES.stream().allMatch(this::isSynchronising));
 
         cluster.node("b").freeze();
-        cluster.node("a").replicas.pauseBackfill(false);
+        cluster.node("a").replicas.setBackfillPaused(false);
         await().until(() -> !link.isWritable(TrafficClass.BACKFILL));
         TestPublisher bystander = cluster.node("a").publisher("q0", 1);
         bystander.publish(100, "m", true);
@@ -244,6 +244,6 @@ class BackPressureClusterTest {
                 .join()
                 .mirrors()
                 .stream()
-                .anyMatch(each -> each.missing() > 0);
+                .anyMatch(each -> each.missingCount() > 0);
     }
 }

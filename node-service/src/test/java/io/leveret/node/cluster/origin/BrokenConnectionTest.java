@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class BrokenConnectionTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private static void declareAutoDelete(ClusterFixture cluster) {
         cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
@@ -32,7 +32,7 @@ class BrokenConnectionTest {
 
     @Test
     void anAutoDeleteQueueStaysWhileItsConsumerLives() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             declareAutoDelete(cluster);
             TestSubscriber consumer = cluster.node("b").subscriber("q", 1).start(10);
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
@@ -58,7 +58,7 @@ class BrokenConnectionTest {
         long seed = System.nanoTime();
         System.out.println("BrokenConnectionTest seed " + seed);
         Random random = new Random(seed);
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
             declareAutoDelete(cluster);
             TestSubscriber consumer =
                     cluster.node("b").subscriber("q", 0).acking().start(50);
@@ -83,7 +83,7 @@ class BrokenConnectionTest {
 
     @Test
     void aQueueWithoutConsumersIsDeletedWhenTheirNodeIsGone() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             declareAutoDelete(cluster);
             cluster.node("b").subscriber("q", 1).start(10);
             cluster.kill("b");
@@ -97,7 +97,7 @@ class BrokenConnectionTest {
     /** The node was silent for too long, and its consumer goes on. */
     @Test
     void aQueueStaysWhenTheNodeOfItsConsumerReturns() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             declareAutoDelete(cluster);
             TestSubscriber consumer =
                     cluster.node("b").subscriber("q", 1).acking().start(10);

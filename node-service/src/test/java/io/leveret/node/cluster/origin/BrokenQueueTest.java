@@ -28,7 +28,7 @@ class BrokenQueueTest {
     private static final Map<String, Object> MIRRORED = Map.of("ha-mode", "all", "ha-sync-mode", "automatic");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static LocalReplica replica(ClusterFixture cluster, String node, String queue) {
         long incarnation = cluster.placement(queue).incarnation();
@@ -64,7 +64,7 @@ class BrokenQueueTest {
 
     @Test
     void aMemberInSyncReplacesABrokenLeaderWhichReturnsAsItsMirror() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy(".*", MIRRORED);
             cluster.declare("q", "a", "b");
             cluster.declare("other", "a", "b");
@@ -91,7 +91,7 @@ class BrokenQueueTest {
 
     @Test
     void aBrokenMirrorHoldsNoConfirmUpAndIsBuiltAgain() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy(".*", MIRRORED);
             cluster.declare("q", "a", "b");
             publish(cluster, "b", 100);
@@ -103,7 +103,7 @@ class BrokenQueueTest {
             await().until(() -> generation(cluster, "b") != generation);
             cluster.awaitInSync("q", "a", "b");
             cluster.awaitHeld(200, "q", "a", "b");
-            assertThat(cluster.node("b").replicas.faults()).isEmpty();
+            assertThat(cluster.node("b").replicas.failures()).isEmpty();
             cluster.kill("a");
             assertThat(cluster.leader("q")).isEqualTo("b");
             publish(cluster, "b", 1);
@@ -114,7 +114,7 @@ class BrokenQueueTest {
     /** Nothing tells which of the two has the better copy, so neither may be dropped. */
     @Test
     void nothingIsLostWhenLeaderAndMirrorBreakTogether() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy(".*", MIRRORED);
             cluster.declare("q", "a", "b");
             publish(cluster, "a", 100);
@@ -129,7 +129,7 @@ class BrokenQueueTest {
 
     @Test
     void aQueueWithoutAnotherReplicaIsRefusedForAPauseAndThenServedAgain() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a");
             cluster.declare("other", "a");
             TestPublisher publisher = publish(cluster, "b", 100);
@@ -139,7 +139,7 @@ class BrokenQueueTest {
             breakReplica(cluster, "a", "q");
 
             cluster.awaitHeld(100, "q", "a");
-            await().until(() -> cluster.node("a").replicas.faults().isEmpty());
+            await().until(() -> cluster.node("a").replicas.failures().isEmpty());
             // The consumer was cancelled, or has heard of the next epoch first and goes on.
             assertThat(consumer.cancels).isSubsetOf(CancelReason.QUEUE_UNAVAILABLE);
             consumer.close();
@@ -155,13 +155,13 @@ class BrokenQueueTest {
 
     @Test
     void aQueueThatBreaksAgainAndAgainWaitsForARestartOfItsNode() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a");
             TestPublisher publisher = publish(cluster, "b", 100);
             for (int fault = 1; fault <= 6; fault++) {
                 breakLeader(cluster, "q");
             }
-            ReplicaProblem last = cluster.node("a").replicas.faults().get(0);
+            ReplicaProblem last = cluster.node("a").replicas.failures().get(0);
             assertThat(last.isDown()).isTrue();
             assertThat(last.reason()).endsWith("It has failed 6 times. Restart the node to recover it");
             publisher.publish(10, "n", true);
@@ -189,7 +189,7 @@ class BrokenQueueTest {
     /** The journal asks each queue what it still needs, also one whose state has just been lost. */
     @Test
     void aBrokenQueueKeepsItsMessagesWhileTheLogIsReleased() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 1 << 20, "a")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 1 << 20, "a")) {
             cluster.declare("q", "a");
             cluster.declare("other", "a");
             publish(cluster, "a", 500);

@@ -26,7 +26,7 @@ class CancelledConsumerTest {
     private static final int TAKEN_BY_EACH = 100;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<String> seen = new CopyOnWriteArrayList<>();
 
@@ -78,7 +78,7 @@ class CancelledConsumerTest {
         }
 
         @Override
-        public void cancelled(CancelReason reason) {
+        public void onCancelled(CancelReason reason) {
             seen.add("cancelled");
         }
     }
@@ -87,7 +87,7 @@ class CancelledConsumerTest {
     @ParameterizedTest
     @CsvSource({"a, false", "a, true", "b, false", "b, true"})
     void whatWasOnItsWayComesFirstToTheNextConsumer(String node, boolean isNoAck) throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a");
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
             // So large that the messages on their way come in several batches.

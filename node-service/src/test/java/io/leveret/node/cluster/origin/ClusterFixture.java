@@ -72,25 +72,25 @@ final class ClusterFixture implements AutoCloseable {
     long publishDeadlineMillis = 20_000;
     long mirrorDeadlineMillis = 30_000;
 
-    ClusterFixture(Path folder, String... names) throws IOException {
-        this(folder, 20, names);
+    ClusterFixture(Path directory, String... names) throws IOException {
+        this(directory, 20, names);
     }
 
-    ClusterFixture(Path folder, long tickMillis, String... names) throws IOException {
-        this(folder, JournalSettings.standard(), 256 << 20, tickMillis, names);
+    ClusterFixture(Path directory, long tickMillis, String... names) throws IOException {
+        this(directory, JournalSettings.standard(), 256 << 20, tickMillis, names);
     }
 
-    ClusterFixture(Path folder, JournalSettings journalSettings, long bodyBytesMax, String... names)
+    ClusterFixture(Path directory, JournalSettings journalSettings, long bodyBytesMax, String... names)
             throws IOException {
-        this(folder, journalSettings, bodyBytesMax, 20, names);
+        this(directory, journalSettings, bodyBytesMax, 20, names);
     }
 
     private ClusterFixture(
-            Path folder, JournalSettings journalSettings, long bodyBytesMax, long tickMillis, String... names)
+            Path directory, JournalSettings journalSettings, long bodyBytesMax, long tickMillis, String... names)
             throws IOException {
         LoggedErrors.watch();
         this.tickMillis = tickMillis;
-        this.folder = folder;
+        this.folder = directory;
         this.bodyBytesMax = bodyBytesMax;
         this.journalSettings = journalSettings;
         metadata.apply(new ClusterCommand.Form(
@@ -144,7 +144,7 @@ final class ClusterFixture implements AutoCloseable {
 
         /** Completes a start after {@link #open}: the node is announced to the others. */
         CompletableFuture<Void> serve() throws IOException {
-            replicas.sortOut(StoredMetadata.NONE, false, new SetAsideStore(folder, new SystemClock()));
+            replicas.applyRetention(StoredMetadata.NONE, false, new SetAsideStore(folder, new SystemClock()));
             port = transport.start();
             introduce();
             return replicas.start().toCompletableFuture();
@@ -184,7 +184,7 @@ final class ClusterFixture implements AutoCloseable {
                     clock,
                     new ReplicationSettings(
                             TimeUnit.MILLISECONDS.toNanos(mirrorDeadlineMillis),
-                            ReplicationSettings.standard().mirrorLagNanos(),
+                            ReplicationSettings.defaults().mirrorLagNanos(),
                             bodyBytesMax,
                             TimeUnit.MILLISECONDS.toNanos(tickMillis),
                             TimeUnit.MILLISECONDS.toNanos(FAULT_PAUSE_MILLIS),
@@ -280,7 +280,7 @@ final class ClusterFixture implements AutoCloseable {
                 members.values().stream()
                         .filter(other -> other != each && other.isRunning())
                         .forEach(other -> others.put(other.name, new InetSocketAddress("127.0.0.1", other.port)));
-                each.transport.members(others);
+                each.transport.setMembers(others);
             }
         }
     }
@@ -319,7 +319,7 @@ final class ClusterFixture implements AutoCloseable {
     /** Returns when all running nodes have applied the flags. */
     void enable(Feature... features) {
         for (Feature each : features) {
-            metadata.apply(new ClusterCommand.Define(FeatureFlags.enabling(each.flag())));
+            metadata.apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(each.flag())));
         }
         members.values().stream()
                 .filter(Member::isRunning)

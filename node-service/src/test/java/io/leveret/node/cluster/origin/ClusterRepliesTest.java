@@ -23,20 +23,20 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class ClusterRepliesTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private record Requester(SerialExecutor executor, Queue<String> bodies) implements ReplyConsumer {
         @Override
         public void deliver(Message message) {
-            executor.assertInside();
+            executor.assertInExecutor();
             bodies.add(new String(message.body(), UTF_8));
         }
     }
 
     private record Responder(SerialExecutor executor, Queue<Long> answered) implements Publisher {
         @Override
-        public void answered(long number, boolean isConfirmed) {
-            executor.assertInside();
+        public void onPublishResult(long number, boolean isConfirmed) {
+            executor.assertInExecutor();
             assertThat(isConfirmed).isTrue();
             answered.add(number);
         }
@@ -57,7 +57,7 @@ class ClusterRepliesTest {
 
     @Test
     void aReplyCrossesTheLinkAndAForgedAddressIsRefused() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             ClusterFixture.Member a = cluster.node("a");
             ClusterFixture.Member b = cluster.node("b");
             Requester requester = new Requester(a.loop(1), new ConcurrentLinkedQueue<>());
@@ -89,7 +89,7 @@ class ClusterRepliesTest {
 
     @Test
     void repliesBeyondTheWindowOfTheLinkWaitInOrder() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             ClusterFixture.Member a = cluster.node("a");
             Requester requester = new Requester(a.loop(1), new ConcurrentLinkedQueue<>());
             ReplyAddress address = a.replies.open(requester);
@@ -108,7 +108,7 @@ class ClusterRepliesTest {
 
     @Test
     void repliesOnALostLinkAreDroppedAndStillAnswered() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             ClusterFixture.Member a = cluster.node("a");
             ReplyAddress address = a.replies.open(new Requester(a.loop(1), new ConcurrentLinkedQueue<>()));
             ClusterReplies from = cluster.node("b").replies;

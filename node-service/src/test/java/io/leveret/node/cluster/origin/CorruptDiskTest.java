@@ -25,7 +25,7 @@ class CorruptDiskTest {
     private static final int MESSAGES = 100;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static void publish(ClusterFixture cluster, String queue) {
         TestPublisher publisher = cluster.node("a").publisher(queue, 0);
@@ -34,10 +34,10 @@ class CorruptDiskTest {
     }
 
     /** Changes one byte of the file that has this text. */
-    private void damage(String node, String text) throws IOException {
+    private void corrupt(String node, String text) throws IOException {
         ErrorLines.expect("is corrupt");
         List<Path> files;
-        try (Stream<Path> all = Files.list(folder.resolve(node))) {
+        try (Stream<Path> all = Files.list(directory.resolve(node))) {
             files = all.sorted().toList();
         }
         for (Path each : files) {
@@ -54,14 +54,14 @@ class CorruptDiskTest {
     }
 
     @Test
-    void aDamagedMessageIsTheOnlyOneLostOfQueuesWithoutAnotherCopy() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a")) {
+    void aCorruptMessageIsTheOnlyOneLostOfQueuesWithoutAnotherCopy() throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a")) {
             for (int queue = 0; queue < QUEUES; queue++) {
                 cluster.declare("q" + queue, "a");
                 publish(cluster, "q" + queue);
             }
             cluster.kill("a");
-            damage("a", "q2-message-50");
+            corrupt("a", "q2-message-50");
 
             cluster.start("a");
 
@@ -70,7 +70,7 @@ class CorruptDiskTest {
             }
             publish(cluster, "q2");
             cluster.awaitHeld(2 * MESSAGES - 1, "q2", "a");
-            assertThat(cluster.node("a").replicas.faults()).singleElement().satisfies(fault -> {
+            assertThat(cluster.node("a").replicas.failures()).singleElement().satisfies(fault -> {
                 assertThat(fault.queue().value()).isEqualTo("q2");
                 assertThat(fault.isDown() || fault.isBroken()).isFalse();
                 assertThat(fault.reason()).startsWith("this node has lost messages to disk corruption");
@@ -79,8 +79,8 @@ class CorruptDiskTest {
     }
 
     @Test
-    void aMirrorBringsTheDamagedMessageBack() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+    void aMirrorBringsTheCorruptMessageBack() throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             cluster.declare("q", "a", "b");
             publish(cluster, "q");
@@ -89,18 +89,18 @@ class CorruptDiskTest {
             cluster.node("b").kill();
             cluster.metadata.apply(new ClusterCommand.NodeDown(new NodeName("a"), cluster.node("a").boot));
             cluster.metadata.apply(new ClusterCommand.NodeDown(new NodeName("b"), cluster.node("b").boot));
-            damage("a", "q-message-50");
+            corrupt("a", "q-message-50");
             cluster.start("a");
             cluster.awaitHeld(MESSAGES - 1, "q", "a");
             assertThat(cluster.leader("q")).isEqualTo("a");
-            assertThat(cluster.node("a").replicas.faults()).hasSize(1);
+            assertThat(cluster.node("a").replicas.failures()).hasSize(1);
 
             cluster.start("b");
 
             cluster.awaitInSync("q", "a", "b");
             cluster.awaitHeld(MESSAGES, "q", "a", "b");
             await().untilAsserted(() ->
-                    assertThat(cluster.node("a").replicas.faults()).isEmpty());
+                    assertThat(cluster.node("a").replicas.failures()).isEmpty());
         }
     }
 }

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class HangingDiskClusterTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aTransientMessageIsConfirmedWhileTheMirrorWaitsForItsDisk() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all"));
             cluster.declare("q", "a", "b");
             TestPublisher stored = cluster.node("a").publisher("q", 0);
@@ -44,7 +44,7 @@ class HangingDiskClusterTest {
 
     @Test
     void aTraceShowsTheDiskThatAConfirmWaitsFor() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all"));
             cluster.declare("q", "a", "b");
             ClusterFixture.Member a = cluster.node("a");
@@ -78,7 +78,7 @@ class HangingDiskClusterTest {
     @Test
     void publishesAreConfirmedByTheNextLeaderAndTheFormerOneComesBack() throws Exception {
         ErrorLines.expect("disk is not responding");
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             cluster.declare("q", "a", "b");
             ClusterFixture.Member a = cluster.node("a");
@@ -89,7 +89,7 @@ class HangingDiskClusterTest {
 
             a.diskHangs(true);
             publisher.publish(10, "m", true);
-            await().until(a.deadline::isHanging);
+            await().until(a.deadline::isStalled);
             // The node is suspended, and the placement controller reports it as down. Its own metadata is on the same
             // disk, so it hears nothing of that.
             CompletableFuture<Void> answering = new CompletableFuture<>();
@@ -99,7 +99,7 @@ class HangingDiskClusterTest {
             await().until(() -> publisher.confirmed.size() == 20);
 
             a.diskHangs(false);
-            await().until(() -> !a.deadline.isHanging());
+            await().until(() -> !a.deadline.isStalled());
             answering.complete(null);
             a.majority(true);
             cluster.awaitInSync("q", "a", "b");

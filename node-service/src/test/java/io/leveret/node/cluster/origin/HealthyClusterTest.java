@@ -31,13 +31,13 @@ class HealthyClusterTest {
     private static final int STEPS = 25;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void randomChangesCompleteWithoutTicks(long seed) throws Exception {
         Random random = new Random(seed);
-        try (ClusterFixture cluster = new ClusterFixture(folder, TimeUnit.HOURS.toMillis(1), "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, TimeUnit.HOURS.toMillis(1), "a", "b", "c")) {
             cluster.policy("", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             cluster.declare("other", "a", "b", "c");
             String queue = "";
@@ -71,7 +71,7 @@ class HealthyClusterTest {
 
     @Test
     void anIdleLazyQueueLetsGoOfItsLastBody() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a")) {
             cluster.policy("", Map.of("queue-mode", "lazy"));
             cluster.declare("q", "a");
             WeakReference<byte[]> body = publishLarge(cluster.node("a").publisher("q", 0));

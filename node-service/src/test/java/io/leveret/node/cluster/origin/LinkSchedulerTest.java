@@ -30,7 +30,7 @@ class LinkSchedulerTest {
                 }
             }
         };
-        scheduler.await(waiter, isSparse, ticket);
+        scheduler.enqueue(waiter, isSparse, ticket);
     }
 
     private void grant(int messages) {
@@ -66,7 +66,7 @@ class LinkSchedulerTest {
                 credit = 0;
             }
         };
-        scheduler.await(sparse, true, scheduler.newTicket());
+        scheduler.enqueue(sparse, true, scheduler.newTicket());
         grant(1);
         assertThat(turns).containsExactly("bulk");
         assertThat(scheduler.hasOverdraft()).isTrue();

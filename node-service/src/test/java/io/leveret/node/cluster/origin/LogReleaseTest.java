@@ -20,11 +20,11 @@ class LogReleaseTest {
     private static final int READERS = 4;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void theLogIsReleasedDuringConstantReads() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 1 << 20, "a")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 1 << 20, "a")) {
             cluster.declare("q", "a");
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
             publisher.publish(10, "first", true);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class MirroredQueueClusterTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {
         return stage.toCompletableFuture().get(25, TimeUnit.SECONDS);
@@ -57,7 +57,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void aMessageIsConfirmedWhenAllMirrorsHaveItAndDeletedWhenItIsAcked() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
             cluster.declare("q", "a", "b", "c");
             for (String origin : List.of("a", "b", "c")) {
                 for (int loop = 0; loop < 2; loop++) {
@@ -83,7 +83,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void aMirrorReplacesADeadLeaderWithoutLossOfConfirmedMessages() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             cluster.declare("q", "a", "b", "c");
             TestPublisher near = cluster.node("b").publisher("q", 0);
@@ -121,7 +121,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void persistentMessagesSurviveAStopOfAllNodes() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             cluster.declare("q", "a", "b");
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
@@ -156,7 +156,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void aNewMirrorIsSynchronisedWhileTheQueueIsUsed() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic", "ha-sync-batch-size", 100L));
             cluster.declare("q", "a");
             TestPublisher publisher = cluster.node("b").publisher("q", 0);
@@ -180,7 +180,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void manualSynchronisationStartsOnlyOnRequest() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all"));
             cluster.declare("q", "a", "b");
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
@@ -195,7 +195,7 @@ class MirroredQueueClusterTest {
                                     .status(cluster.placement("q").queue()))
                             .mirrors())
                     .singleElement()
-                    .satisfies(mirror -> assertThat(mirror.missing()).isEqualTo(50)));
+                    .satisfies(mirror -> assertThat(mirror.missingCount()).isEqualTo(50)));
             publisher.publish(5, "live", true);
             awaitConfirmed(publisher, 155);
             cluster.awaitHeld(105, "q", "b");
@@ -212,7 +212,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void aQueueWithoutMirrorsRefusesPublishesWhileItsNodeIsDown() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a");
             TestPublisher publisher = cluster.node("b").publisher("q", 0);
             TestSubscriber subscriber = cluster.node("b").subscriber("q", 0).start(1);
@@ -247,7 +247,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void getPurgeAndDeleteWorkFromAnotherNode() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a", "b");
             TestPublisher publisher = cluster.node("b").publisher("q", 0);
             publisher.publish(10, "m", true);
@@ -281,7 +281,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void aConsumerCanAskToBeNotifiedOfAFailover() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
             cluster.declare("q", "a", "b");
             TestSubscriber asked = cluster.node("c")
                     .subscriber("q", 1)
@@ -301,7 +301,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void aCleanStopMovesTheLeadershipToASynchronisedMirror() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a", "b");
             TestPublisher publisher = cluster.node("b").publisher("q", 0);
             publisher.publish(500, "m", true);
@@ -319,7 +319,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void aQueueLargerThanMemoryAndLogSurvivesARestart() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 1 << 20, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 1 << 20, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             cluster.declare("q", "a", "b");
             cluster.declare("other", "b", "a");
@@ -364,7 +364,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void anAutoDeleteQueueIsDeletedWithItsLastConsumer() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.metadata.apply(new ClusterCommand.Declare(
                     new DefinitionChange.DeclareQueue(
                             new QueueDefinition(new QueueName(ClusterFixture.VHOST, "q"), false, false, true, Map.of()),
@@ -387,7 +387,7 @@ class MirroredQueueClusterTest {
     @Test
     void messagesLostOnTheLeadersDiskWaitForARestartingMirror() throws Exception {
         ErrorLines.expect("is corrupt");
-        try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 1 << 20, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 1 << 20, "a", "b")) {
             cluster.declare("q", "a", "b");
             String filler = "x".repeat(1000);
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
@@ -397,7 +397,7 @@ class MirroredQueueClusterTest {
             }
             await().until(() -> cluster.node("a").replicas.budget().bytes() < 1 << 20);
             await().until(() -> cluster.node("a").journal().statistics().logFiles() <= 3);
-            assertThat(damageBodies(folder.resolve("a"), filler)).isPositive();
+            assertThat(corruptBodies(directory.resolve("a"), filler)).isPositive();
             cluster.kill("b");
             TestSubscriber all = cluster.node("a").subscriber("q", 0).acking().start(0);
             await().until(() -> !all.deliveries.isEmpty() && all.deliveries.size() < 3000);
@@ -410,7 +410,7 @@ class MirroredQueueClusterTest {
     @Test
     void messagesLostOnTheLeadersDiskAreReadFromAMirror() throws Exception {
         ErrorLines.expect("is corrupt");
-        try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 1 << 20, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 1 << 20, "a", "b")) {
             cluster.declare("q", "a", "b");
             String filler = "x".repeat(1000);
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
@@ -421,8 +421,8 @@ class MirroredQueueClusterTest {
             await().until(() -> cluster.node("a").replicas.budget().bytes() < 1 << 20);
             // The release of log files is done, so the damaged records are not moved any more.
             await().until(() -> cluster.node("a").journal().statistics().logFiles() <= 3);
-            int damaged = damageBodies(folder.resolve("a"), filler);
-            assertThat(damaged).isPositive();
+            int corrupt = corruptBodies(directory.resolve("a"), filler);
+            assertThat(corrupt).isPositive();
             TestSubscriber all = cluster.node("b").subscriber("q", 0).acking().start(0);
             await().untilAsserted(() -> assertThat(all.deliveries).hasSize(3000));
             assertThat(all.bodies()).isEqualTo(bodies(filler, 1, 3000));
@@ -431,7 +431,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void manyQueuesOfADeadNodeAreTakenOverWithFewCommands() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             for (int i = 0; i < 100; i++) {
                 cluster.declare("q" + i, "a", "b");
             }
@@ -453,7 +453,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void aPausedNodeNeitherAcceptsPublishesNorDelivers() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a", "b");
             TestSubscriber subscriber = cluster.node("b").subscriber("q", 0).start(0);
             TestPublisher publisher = cluster.node("b").publisher("q", 0);
@@ -473,8 +473,8 @@ class MirroredQueueClusterTest {
     }
 
     /** Changes a byte of one body in each of five files. */
-    private static int damageBodies(Path data, String body) throws IOException {
-        int damaged = 0;
+    private static int corruptBodies(Path data, String body) throws IOException {
+        int corrupt = 0;
         List<Path> files;
         try (Stream<Path> all = Files.walk(data)) {
             // The journal may delete or rename log files during the search.
@@ -486,14 +486,14 @@ class MirroredQueueClusterTest {
         for (Path each : files) {
             byte[] bytes = Files.readAllBytes(each);
             int at = new String(bytes, ISO_8859_1).indexOf(body, bytes.length / 2);
-            if (at >= 0 && damaged < 5) {
+            if (at >= 0 && corrupt < 5) {
                 try (RandomAccessFile file = new RandomAccessFile(each.toFile(), "rw")) {
                     file.seek(at + 10);
                     file.write('y');
                 }
-                damaged++;
+                corrupt++;
             }
         }
-        return damaged;
+        return corrupt;
     }
 }

@@ -27,7 +27,7 @@ class OriginCacheTest {
 
     @Test
     void aCycleThatDoesNotFitKeepsHitting() {
-        cache.limit(() -> 500);
+        cache.setMaxBytes(() -> 500);
         List<Pair> pairs = Stream.generate(Pair::new).limit(1000).toList();
         pairs.forEach(Pair::publish);
 
@@ -38,7 +38,7 @@ class OriginCacheTest {
 
     @Test
     void aBusyPairReplacesAnIdleOne() {
-        cache.limit(() -> 1);
+        cache.setMaxBytes(() -> 1);
         Pair idle = new Pair();
         Pair busy = new Pair();
         idle.publish();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Planned moves of the leadership, with real journals and links. */
 class PlannedMoveClusterTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     /**
      * Asks a node that does not lead, as the placement controller may. Repeats the request, because a new leader may
@@ -43,7 +43,7 @@ class PlannedMoveClusterTest {
 
     @Test
     void onlyDeliveredMessagesAreMarkedAsRedelivered() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
             cluster.declare("q", "a", "b");
             TestPublisher publisher = cluster.node("c").publisher("q", 0);
             publisher.publish(100, "m", true);
@@ -64,7 +64,7 @@ class PlannedMoveClusterTest {
 
     @Test
     void aMirrorNeedNotRepeatAHelloThatCameBeforeItsLeaderKnewOfTheQueue() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.kill("b");
             cluster.tickMillis = TimeUnit.HOURS.toMillis(1);
             cluster.start("b");
@@ -90,7 +90,7 @@ class PlannedMoveClusterTest {
 
     @Test
     void aMirrorNeedNotRepeatAHelloThatCameBeforeItsLeaderKnewOfTheMove() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.kill("a");
             cluster.tickMillis = TimeUnit.HOURS.toMillis(1);
             cluster.start("a");
@@ -120,7 +120,7 @@ class PlannedMoveClusterTest {
 
     @Test
     void refusedPublishesAreRepeatedWithLongerPauses() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
             cluster.declare("q", "a", "b");
             HeldTimers noted = new HeldTimers(cluster.node("c").loop(0), true);
             TestPublisher publisher = new TestPublisher(cluster.node("c").queue("q"), noted);
@@ -150,7 +150,7 @@ class PlannedMoveClusterTest {
 
     @Test
     void publishersAndConsumersAreNotInterrupted() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
             cluster.declare("q", "a", "b");
             TestPublisher here = cluster.node("a").publisher("q", 0);
             TestSubscriber consumer =

@@ -13,12 +13,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a node keeps and knows about the publishers of a queue. */
 class PublisherStateTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
     void anEvictedOriginClosesAndItsPublisherContinues(String node) throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy("", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             cluster.declare("one", "a", "b");
             cluster.declare("two", "a", "b");
@@ -43,7 +43,7 @@ class PublisherStateTest {
 
     @Test
     void aQueueIsStalledWhileItsLeaderDoesNotRespond() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a");
             TestPublisher publisher = cluster.node("b").publisher("q", 0);
             publisher.publish(1, "m", false);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class QueueEndsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static void move(ClusterFixture cluster, String to) {
         QueuePlacement now = cluster.placement("q");
@@ -47,13 +47,13 @@ class QueueEndsTest {
     }
 
     private static int open(ClusterFixture cluster) {
-        return cluster.node("a").directory.service().openCount()
-                + cluster.node("b").directory.service().openCount();
+        return cluster.node("a").directory.remoteService().openSessionCount()
+                + cluster.node("b").directory.remoteService().openSessionCount();
     }
 
     @Test
     void publishesOfAClosedChannelReachTheNextLeader() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
             cluster.declare("q", "a", "b");
             long all = 0;
             for (String origin : List.of("a", "c")) {
@@ -73,7 +73,7 @@ class QueueEndsTest {
 
     @Test
     void deletingAQueueFreesTheConsumersOfOtherNodes() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a", "b");
             TestSubscriber far = cluster.node("b").subscriber("q", 0).start(10);
             assertThat(open(cluster)).isEqualTo(2);
@@ -85,7 +85,7 @@ class QueueEndsTest {
 
     @Test
     void anOpenChannelKeepsNothingOfADeletedQueue() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a", "b");
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
             publisher.publish(5, "m", true);
@@ -103,7 +103,7 @@ class QueueEndsTest {
 
     @Test
     void aConsumerThatAskedForFailoverNoticesIsFreedToo() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
             cluster.declare("q", "a", "b");
             TestSubscriber far = cluster.node("c")
                     .subscriber("q", 0)
@@ -112,14 +112,14 @@ class QueueEndsTest {
             move(cluster, "b");
             await().untilAsserted(() -> assertThat(far.cancels).containsExactly(CancelReason.LEADER_CHANGED));
             await().untilAsserted(() -> assertThat(open(cluster)
-                            + cluster.node("c").directory.service().openCount())
+                            + cluster.node("c").directory.remoteService().openSessionCount())
                     .isZero());
         }
     }
 
     @Test
     void anAutoDeleteQueueStaysWhenItsConsumerMovesToTheNextLeader() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
             cluster.declare(
                     new QueueDefinition(new QueueName(ClusterFixture.VHOST, "q"), true, false, true, Map.of()),
                     List.of(new NodeName("a"), new NodeName("b")));
@@ -128,7 +128,7 @@ class QueueEndsTest {
             CompletableFuture<Void> late = new CompletableFuture<>();
             cluster.node("a").hearNothingUntil(late);
             move(cluster, "b");
-            await().until(() -> cluster.node("a").directory.service().openCount() == 0);
+            await().until(() -> cluster.node("a").directory.remoteService().openSessionCount() == 0);
             // Gives the former leader time to make a wrong proposal, which passes through its event loops several
             // times.
             for (int turn = 0; turn < 8; turn++) {
@@ -159,7 +159,7 @@ class QueueEndsTest {
 
     @Test
     void anAutoDeleteQueueStaysWhenTheLinkOfItsConsumerEnds() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             TestSubscriber subscriber = farConsumerOfAnAutoDeleteQueue(cluster);
             cluster.link("a", "b").close("the test ends it");
             cluster.node("a").publisher("q", 0).publish(5, "after", true);
@@ -170,7 +170,7 @@ class QueueEndsTest {
 
     @Test
     void anAutoDeleteQueueIsDeletedWhenItsConsumerLeavesWithoutALink() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             TestSubscriber subscriber = farConsumerOfAnAutoDeleteQueue(cluster);
             cluster.link("a", "b").close("the test ends it");
             subscriber.close();
@@ -181,7 +181,7 @@ class QueueEndsTest {
 
     @Test
     void aGetFromALostLeaderFailsAtTheDeadline() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b", "c")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b", "c")) {
             cluster.declare("q", "a", "b");
             cluster.kill("c");
             cluster.publishDeadlineMillis = 3_000;
@@ -201,10 +201,10 @@ class QueueEndsTest {
 
     @Test
     void noTimerWaitsForTheReplicaOfADeletedQueue() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a", "b");
             // A subscriber that comes before the leader tries again by a timer, and timers do not run in this test.
-            await().until(() -> cluster.node("a").replicas.led().size() == 1);
+            await().until(() -> cluster.node("a").replicas.ledQueues().size() == 1);
             HeldTimers noted = new HeldTimers(cluster.node("a").loop(1), false);
             TestPublisher publisher = new TestPublisher(cluster.node("a").queue("q"), noted);
             TestSubscriber subscriber = new TestSubscriber(cluster.node("a").queue("q"), noted).start(10);
@@ -238,7 +238,7 @@ class QueueEndsTest {
     /** Another connection has closed, and its loop has told the queue's loop. Then its messages are back for a get. */
     @Test
     void aGetComesAfterWhatTheLeaderWasToldBefore() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a")) {
             cluster.declare("q", "a");
             long incarnation = cluster.placement("q").incarnation();
             await().until(() -> cluster.node("a").replicas.replica(incarnation) != null);
@@ -259,7 +259,7 @@ class QueueEndsTest {
 
     @Test
     void aNewQueueIsNotReadyBeforeItsLocalReplicaLeads() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a")) {
             // The first loop opens replicas.
             CompletableFuture<Void> busy = new CompletableFuture<>();
             cluster.node("a").loop(0).execute(busy::join);
@@ -268,14 +268,14 @@ class QueueEndsTest {
                 cluster.declare("q", "a");
                 ready = cluster.node("a")
                         .directory
-                        .ready(cluster.node("a").queue("q").name())
+                        .whenReady(cluster.node("a").queue("q").name())
                         .toCompletableFuture();
                 assertThat(ready).isNotDone();
             } finally {
                 busy.complete(null);
             }
             ready.get(60, TimeUnit.SECONDS);
-            assertThat(cluster.node("a").replicas.led()).hasSize(1);
+            assertThat(cluster.node("a").replicas.ledQueues()).hasSize(1);
         }
     }
 }

@@ -50,8 +50,8 @@ class RemoteFrameTest {
         ByteBuffer head = RemoteFrame.replyHead(address, message);
         assertThat(hex(head))
                 .isEqualTo("0000000000000005" + "0006736563726574" + "00" + "0000" + "00036b6579" + "00000002");
-        assertThat(RemoteFrame.replyAddress(4, head)).isEqualTo(address);
-        assertThat(hex(RemoteFrame.replyQuestion(address))).isEqualTo("0000000000000005" + "0006736563726574");
+        assertThat(RemoteFrame.readReplyAddress(4, head)).isEqualTo(address);
+        assertThat(hex(RemoteFrame.replyChannelQuery(address))).isEqualTo("0000000000000005" + "0006736563726574");
     }
 
     @Test
@@ -62,9 +62,9 @@ class RemoteFrameTest {
         frame.put(head).put(message.header()).put(message.body()).flip();
         ByteBuffer in = rest(frame, RemoteFrame.DELIVER, 9);
         assertThat(in.getLong()).isEqualTo(4);
-        RemoteFrame.DecodedMessage carried = RemoteFrame.message(in);
-        assertThat(carried.isFlagged()).isTrue();
-        assertThat(carried.message()).usingRecursiveComparison().isEqualTo(message);
+        RemoteFrame.DecodedMessage decodedMessage = RemoteFrame.readMessage(in);
+        assertThat(decodedMessage.isFlagged()).isTrue();
+        assertThat(decodedMessage.message()).usingRecursiveComparison().isEqualTo(message);
     }
 
     @Test
@@ -74,17 +74,17 @@ class RemoteFrameTest {
         ByteBuffer in = rest(RemoteFrame.subscribe(3, 11, 12, options, true), RemoteFrame.SUBSCRIBE, 3);
         assertThat(in.getLong()).isEqualTo(11);
         assertThat(in.getLong()).isEqualTo(12);
-        RemoteFrame.SubscribeRequest asked = RemoteFrame.asked(in);
-        assertThat(asked.options())
+        RemoteFrame.SubscribeRequest subscribeRequest = RemoteFrame.readSubscribeRequest(in);
+        assertThat(subscribeRequest.options())
                 .isEqualTo(new SubscriptionOptions("conn.1", "tag", true, false, 30, true, Map.of("x-priority", 5)));
-        assertThat(asked.wantsIds()).isTrue();
+        assertThat(subscribeRequest.needsMessageIds()).isTrue();
         assertThat(in.hasRemaining()).isFalse();
     }
 
     @Test
     void answersAreDecodedAsTheyWereEncoded() {
         QueueCounts counts = new QueueCounts(5, 6, 7);
-        assertThat(new LeaderQuery.Counts().read(new LeaderQuery.Counts().write(counts)))
+        assertThat(new LeaderQuery.Counts().decodeResponse(new LeaderQuery.Counts().encodeResponse(counts)))
                 .isEqualTo(counts);
         QueueStatistics statistics = new QueueStatistics(
                 1,
@@ -107,7 +107,7 @@ class RemoteFrameTest {
                 18L,
                 true,
                 List.of(new QueueStatistics.ConsumerStatistics("id", "tag", true, false, 9, true)));
-        assertThat(new LeaderQuery.Statistics().read(new LeaderQuery.Statistics().write(statistics)))
+        assertThat(new LeaderQuery.Statistics().decodeResponse(new LeaderQuery.Statistics().encodeResponse(statistics)))
                 .isEqualTo(statistics);
     }
 
@@ -127,15 +127,15 @@ class RemoteFrameTest {
                 }
             }
         }
-        assertThatThrownBy(() -> RemoteFrame.reason(ByteBuffer.wrap(new byte[] {9})))
+        assertThatThrownBy(() -> RemoteFrame.readCancelReason(ByteBuffer.wrap(new byte[] {9})))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     private static void read(int which, ByteBuffer in) {
         switch (which) {
-            case 0 -> RemoteFrame.message(in);
-            case 1 -> RemoteFrame.asked(in);
-            case 2 -> RemoteFrame.settlement(in);
+            case 0 -> RemoteFrame.readMessage(in);
+            case 1 -> RemoteFrame.readSubscribeRequest(in);
+            case 2 -> RemoteFrame.readSettlement(in);
             default -> RemoteFrame.text(in);
         }
     }

@@ -22,7 +22,7 @@ class ReplicaAddedAgainTest {
     private static final NodeName B = new NodeName("b");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static void remove(ClusterFixture cluster, NodeName node) {
         QueuePlacement now = cluster.placement("q");
@@ -50,7 +50,7 @@ class ReplicaAddedAgainTest {
     /** The former replica closes on an event loop that is behind, when its successor has long begun. */
     @Test
     void closingTheRemovedReplicaKeepsTheMessagesOfTheNewOne() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             // The replicas of a node are spread over its loops, and the first loop applies the metadata.
             cluster.declare("other", "a", "b");

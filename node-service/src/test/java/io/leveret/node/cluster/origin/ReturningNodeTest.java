@@ -33,14 +33,14 @@ class ReturningNodeTest {
     private static final NodeName A = new NodeName("a");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static Replica replica(ClusterFixture cluster) {
         return Objects.requireNonNull(cluster.placement("q").replica(A));
     }
 
     /** Changes a byte of a body in the oldest log file. */
-    private static void damage(Path data, String body) throws IOException {
+    private static void corrupt(Path data, String body) throws IOException {
         Path oldest;
         try (Stream<Path> all = Files.list(data)) {
             oldest = all.filter(each -> each.getFileName().toString().startsWith("log-"))
@@ -57,9 +57,9 @@ class ReturningNodeTest {
     }
 
     @Test
-    void aDamagedReplicaKeepsTheRestEvenIfTheFirstStartAfterTheDamageFails() throws Exception {
+    void aCorruptReplicaKeepsTheRestEvenIfTheFirstStartAfterTheCorruptionFails() throws Exception {
         ErrorLines.expect("is corrupt");
-        try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 64 << 20, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 64 << 20, "a", "b")) {
             cluster.declare("q", "a");
             String filler = "x".repeat(1000);
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
@@ -67,7 +67,7 @@ class ReturningNodeTest {
             await().until(() -> publisher.confirmed.size() == 100);
             long generation = replica(cluster).generation();
             cluster.kill("a");
-            damage(folder.resolve("a"), filler);
+            corrupt(directory.resolve("a"), filler);
 
             cluster.node("a").startAndDie();
             cluster.start("a");
@@ -98,24 +98,24 @@ class ReturningNodeTest {
 
     private static final class NobodyVisited implements RecoveryVisitor {
         @Override
-        public void checkpoint(long stream, CheckpointReader state) {}
+        public void onCheckpoint(long stream, CheckpointReader state) {}
 
         @Override
-        public boolean stored(long stream, long position, int type, ByteBuffer meta, int payloadBytes) {
+        public boolean onStoredRecord(long stream, long position, int type, ByteBuffer meta, int payloadBytes) {
             return false;
         }
 
         @Override
-        public void record(long stream, long position, int type, ByteBuffer payload) {}
+        public void onRecord(long stream, long position, int type, ByteBuffer payload) {}
 
         @Override
-        public void dropped(long stream) {}
+        public void onDropped(long stream) {}
 
         @Override
-        public void checkpointLost(long stream) {}
+        public void onCheckpointLost(long stream) {}
 
         @Override
-        public void damaged(long stream, String why) {}
+        public void onCorruption(long stream, String why) {}
     }
 
     /**
@@ -123,11 +123,11 @@ class ReturningNodeTest {
      * would find no damage to report.
      */
     @Test
-    void theJournalReleasesNothingBeforeTheClusterKnowsOfTheDamage() throws Exception {
+    void theJournalReleasesNothingBeforeTheClusterKnowsOfTheCorruption() throws Exception {
         RecordedFaults faults = new RecordedFaults();
-        try (ClusterFixture cluster = new ClusterFixture(folder, JournalSettings.small(), 64 << 20, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 64 << 20, "a", "b")) {
             cluster.kill("a");
-            fillWithDropped(folder.resolve("a"), faults);
+            fillWithDropped(directory.resolve("a"), faults);
 
             ClusterFixture.Member a = cluster.node("a");
             a.open();
@@ -142,7 +142,7 @@ class ReturningNodeTest {
 
     @Test
     void aNodeThatLearnsFromASnapshotThatItWasDownReportsItselfUp() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             cluster.declare("q", "a", "b");
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
@@ -151,7 +151,7 @@ class ReturningNodeTest {
             cluster.node("a").store().cutOff();
             cluster.metadata.apply(new ClusterCommand.NodeDown(A, cluster.node("a").boot));
             cluster.awaitInSync("q", "b");
-            assertThat(cluster.node("a").replicas.led()).hasSize(1);
+            assertThat(cluster.node("a").replicas.ledQueues()).hasSize(1);
 
             // No other change follows that could tell the node.
             cluster.node("a").store().catchUp();
@@ -159,7 +159,7 @@ class ReturningNodeTest {
             await().until(() -> cluster.metadata.image().isLive(A));
             cluster.awaitInSync("q", "a", "b");
             assertThat(cluster.leader("q")).isEqualTo("b");
-            assertThat(cluster.node("a").replicas.led()).isEmpty();
+            assertThat(cluster.node("a").replicas.ledQueues()).isEmpty();
             publisher.publish(10, "m", true);
             await().until(() -> publisher.confirmed.size() == 20);
             cluster.awaitHeld(20, "q", "a", "b");

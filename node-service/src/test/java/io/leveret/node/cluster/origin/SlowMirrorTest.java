@@ -27,12 +27,12 @@ class SlowMirrorTest {
     private static final int COUNT = 160;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void aSlowMirrorLeavesTheLinkToTheOthers() throws Exception {
         CountDownLatch stall = new CountDownLatch(1);
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             SerialExecutor link = cluster.link("b", "a").executor();
             for (String each : List.of("q0", "q1")) {
@@ -63,7 +63,7 @@ class SlowMirrorTest {
             QueueName name = cluster.placement(slow).queue();
             await().until(
                             () -> leaders.status(name).toCompletableFuture().get(),
-                            status -> !status.stall().isZero());
+                            status -> !status.stallTime().isZero());
 
             stall.countDown();
             await().until(() -> toSlow.confirmed.size() == COUNT);

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SubscriptionLimitTest {
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
-    void whatIsOverTheLimitStaysForOtherConsumers(String node, @TempDir Path folder) throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(folder, "a", "b")) {
+    void whatIsOverTheLimitStaysForOtherConsumers(String node, @TempDir Path directory) throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             cluster.declare("q", "a");
             TestSubscriber limited = cluster.node(node).subscriber("q", 0).start(0);
             limited.limit(2);

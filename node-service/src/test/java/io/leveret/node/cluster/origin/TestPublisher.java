@@ -43,7 +43,7 @@ final class TestPublisher implements Publisher {
     }
 
     void close() {
-        executor.execute(() -> queue.publisherClosed(this));
+        executor.execute(() -> queue.onPublisherClosed(this));
     }
 
     @Override
@@ -57,8 +57,8 @@ final class TestPublisher implements Publisher {
     }
 
     @Override
-    public void answered(long number, boolean isConfirmed) {
-        executor.assertInside();
+    public void onPublishResult(long number, boolean isConfirmed) {
+        executor.assertInExecutor();
         boolean isFirst = !confirmed.contains(number) && !refused.contains(number);
         (isFirst ? isConfirmed ? confirmed : refused : answeredTwice).add(number);
     }

@@ -78,7 +78,7 @@ final class TestSubscriber implements Subscriber {
     }
 
     void limit(int unsettledMax) {
-        CompletableFuture.runAsync(() -> subscription.limit(unsettledMax), executor)
+        CompletableFuture.runAsync(() -> subscription.setMaxUnsettled(unsettledMax), executor)
                 .join();
     }
 
@@ -102,7 +102,7 @@ final class TestSubscriber implements Subscriber {
 
     @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
-        executor.assertInside();
+        executor.assertInExecutor();
         deliveries.add(new Delivery(number, new String(message.body(), UTF_8), isRedelivered));
         if (isAcking) {
             executor.atEndOfBatch(this::acknowledge);
@@ -110,7 +110,7 @@ final class TestSubscriber implements Subscriber {
     }
 
     @Override
-    public void cancelled(CancelReason reason) {
+    public void onCancelled(CancelReason reason) {
         cancels.add(reason);
     }
 }

@@ -14,7 +14,7 @@ class CreditQueuesTest {
         for (int i = 0; i < count; i++) {
             queues.add(new Segment(TrafficClass.LIVE, Unpooled.EMPTY_BUFFER, bytes, null));
         }
-        return queues.isOver(BOUND);
+        return queues.exceedsLimit(BOUND);
     }
 
     @Test

@@ -20,19 +20,19 @@ class PeerFrameDecoderTest {
         int closedCount;
 
         @Override
-        public void frame(int classByte, int service, ByteBuffer payload) {
+        public void onFrame(int classByte, int service, ByteBuffer payload) {
             byte[] copy = new byte[payload.remaining()];
             payload.get(copy);
             frames.add(classByte + "/" + service + "/" + HexFormat.of().formatHex(copy));
         }
 
         @Override
-        public void broken(String reason) {
+        public void onProtocolError(String reason) {
             brokenCount++;
         }
 
         @Override
-        public void closed() {
+        public void onClosed() {
             closedCount++;
         }
     }
@@ -53,7 +53,7 @@ class PeerFrameDecoderTest {
     }
 
     @Test
-    void framesAreDecodedFromAnyPiecesAndDamageIsDetected() {
+    void framesAreDecodedFromAnyPiecesAndCorruptionIsDetected() {
         long seed = System.nanoTime();
         System.out.println("PeerFrameDecoderTest seed " + seed);
         Random random = new Random(seed);
@@ -69,8 +69,8 @@ class PeerFrameDecoderTest {
                 all.writeBytes(one);
                 one.release();
             }
-            boolean isDamaged = random.nextBoolean();
-            if (isDamaged) {
+            boolean isCorrupt = random.nextBoolean();
+            if (isCorrupt) {
                 int at = random.nextInt(all.readableBytes());
                 all.setByte(at, all.getByte(at) ^ 1 << random.nextInt(8));
             }
@@ -81,7 +81,7 @@ class PeerFrameDecoderTest {
             }
             all.release();
             channel.close();
-            if (!isDamaged) {
+            if (!isCorrupt) {
                 assertThat(sink.frames).as("seed %d round %d", seed, round).isEqualTo(expected);
                 assertThat(sink.brokenCount).isZero();
             } else {
@@ -96,7 +96,7 @@ class PeerFrameDecoderTest {
 
     private static EmbeddedChannel opened(Recorded sink) {
         PeerFrameDecoder decoder = new PeerFrameDecoder(new Recorded());
-        decoder.open(sink);
+        decoder.switchSink(sink);
         return new EmbeddedChannel(decoder);
     }
 
@@ -104,7 +104,7 @@ class PeerFrameDecoderTest {
     void anUnauthenticatedPeerCannotSendALargeFrame() {
         Recorded sink = new Recorded();
         EmbeddedChannel channel = new EmbeddedChannel(new PeerFrameDecoder(sink));
-        channel.writeInbound(Unpooled.buffer().writeInt(PeerFrame.HANDSHAKE_LENGTH_MAX + 1));
+        channel.writeInbound(Unpooled.buffer().writeInt(PeerFrame.MAX_HANDSHAKE_LENGTH + 1));
         assertThat(sink.brokenCount).isEqualTo(1);
         channel.close();
     }

@@ -47,7 +47,7 @@ class PeerLinkTest {
         final int port;
 
         End(NodeName name, String secret, long silenceMillis) {
-            this(name, secret, silenceMillis, NettyPeerLink.WAITING_BYTES_MAX);
+            this(name, secret, silenceMillis, NettyPeerLink.MAX_WAITING_BYTES);
         }
 
         End(NodeName name, String secret, long silenceMillis, long waitingBytesMax) {
@@ -59,34 +59,34 @@ class PeerLinkTest {
                     waitingBytesMax);
             transport.register(
                     SERVICE, (link, trafficClass, payload) -> frames.add(trafficClass + " " + UTF_8.decode(payload)));
-            transport.listen(new PeerListener() {
+            transport.addListener(new PeerListener() {
                 @Override
-                public void linkUp(PeerLink link) {
+                public void onLinkUp(PeerLink link) {
                     events.add("up " + link.peer());
                 }
 
                 @Override
-                public void linkDown(PeerLink link) {
+                public void onLinkDown(PeerLink link) {
                     events.add("down " + link.peer());
                 }
 
                 @Override
-                public void interrupted(PeerLink link) {
+                public void onLinkInterrupted(PeerLink link) {
                     events.add("interrupted " + link.peer());
                 }
 
                 @Override
-                public void resumed(PeerLink link) {
+                public void onLinkResumed(PeerLink link) {
                     events.add("resumed " + link.peer());
                 }
 
                 @Override
-                public void processEnded(PeerLink link) {
+                public void onPeerExited(PeerLink link) {
                     events.add("ended " + link.peer());
                 }
 
                 @Override
-                public void refused(String peer, PeerRefusal reason) {
+                public void onConnectionRefused(String peer, PeerRefusal reason) {
                     events.add("refused " + peer + " " + reason);
                 }
             });
@@ -95,7 +95,7 @@ class PeerLinkTest {
         }
 
         void know(NodeName name, End other) {
-            transport.members(Map.of(name, new InetSocketAddress("127.0.0.1", other.port)));
+            transport.setMembers(Map.of(name, new InetSocketAddress("127.0.0.1", other.port)));
         }
 
         PeerLink link(NodeName peer) {
@@ -152,7 +152,7 @@ class PeerLinkTest {
     void aPeerIsFoundByItsHostName() {
         End a = new End(A, "secret", 10_000);
         End b = new End(B, "secret", 10_000);
-        a.transport.members(Map.of(B, InetSocketAddress.createUnresolved("localhost", b.port)));
+        a.transport.setMembers(Map.of(B, InetSocketAddress.createUnresolved("localhost", b.port)));
         assertThat(a.link(B).peer()).isEqualTo(B);
     }
 
@@ -224,12 +224,12 @@ class PeerLinkTest {
         AtomicLong unreleased = new AtomicLong();
         b.transport.register(OTHER, new PeerService() {
             @Override
-            public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {
+            public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {
                 unreleased.addAndGet(payload.remaining());
             }
 
             @Override
-            public boolean releasesItself() {
+            public boolean releasesCreditManually() {
                 return true;
             }
         });
@@ -261,10 +261,10 @@ class PeerLinkTest {
         End b = new End(B, "secret", 10_000);
         b.transport.register(OTHER, new PeerService() {
             @Override
-            public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {}
+            public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {}
 
             @Override
-            public boolean releasesItself() {
+            public boolean releasesCreditManually() {
                 return true;
             }
         });
@@ -316,7 +316,7 @@ class PeerLinkTest {
         Queue<Boolean> matches = new ConcurrentLinkedQueue<>();
         b.transport.register(OTHER, new PeerService() {
             @Override
-            public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {}
+            public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {}
 
             @Override
             public void onSharedFrame(
@@ -354,12 +354,12 @@ class PeerLinkTest {
         List<Integer> held = new CopyOnWriteArrayList<>();
         b.transport.register(OTHER, new PeerService() {
             @Override
-            public void received(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {
+            public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload) {
                 held.add(payload.remaining());
             }
 
             @Override
-            public boolean releasesItself() {
+            public boolean releasesCreditManually() {
                 return true;
             }
         });
@@ -447,7 +447,7 @@ class PeerLinkTest {
         End[] pair = pair();
         pair[0].link(B);
         PeerLink link = pair[1].link(A);
-        pair[1].transport.members(
+        pair[1].transport.setMembers(
                 Map.of(A, new InetSocketAddress("127.0.0.1", FreePorts.choose(1).get(0))));
         LinkProbe.breakConnection(link);
         await().untilAsserted(() ->
@@ -525,14 +525,14 @@ class PeerLinkTest {
                                 .isEqualTo("a said hello"));
         assertThat(ask(asking, "refuse", 30_000)).isEqualTo(new PeerResponse.Refused("no"));
         assertThat(ask(asking, "ignore", 50)).isEqualTo(new PeerResponse.Unknown("request to b timed out after 50 ms"));
-        var unanswered = asking.ask(B, ByteBuffer.wrap(bytes("ignore")), TimeUnit.SECONDS.toNanos(60));
+        var unanswered = asking.request(B, ByteBuffer.wrap(bytes("ignore")), TimeUnit.SECONDS.toNanos(60));
         PeerLink link = a.link(B);
         link.close("test");
         assertThat(unanswered.toCompletableFuture().get(30, TimeUnit.SECONDS)).isInstanceOf(PeerResponse.Unknown.class);
     }
 
     private static PeerResponse ask(PeerRequests asking, String question, long millis) throws Exception {
-        return asking.ask(B, ByteBuffer.wrap(bytes(question)), TimeUnit.MILLISECONDS.toNanos(millis))
+        return asking.request(B, ByteBuffer.wrap(bytes(question)), TimeUnit.MILLISECONDS.toNanos(millis))
                 .toCompletableFuture()
                 .get(40, TimeUnit.SECONDS);
     }
@@ -545,11 +545,11 @@ class PeerLinkTest {
         b.know(A, a);
         PeerLink link = a.link(B);
         await().until(() -> link.roundTripNanos() != null && b.link(A).roundTripNanos() != null);
-        long reads = link.reads();
+        long reads = link.readCount();
 
         link.probe();
 
-        await().until(() -> link.reads() != reads);
+        await().until(() -> link.readCount() != reads);
         assertThat(b.frames).isEmpty();
     }
 }

@@ -110,7 +110,7 @@ class PeerTlsTest {
         InetAddress here = InetAddress.getByName("127.0.0.1");
         End a = end(A, tls(node(authority, here)));
         End b = end(B, tls(node(authority, here)));
-        a.transport.members(Map.of(B, new InetSocketAddress("127.0.0.1", b.port)));
+        a.transport.setMembers(Map.of(B, new InetSocketAddress("127.0.0.1", b.port)));
         PeerLink toB = await().until(() -> a.transport.link(B), link -> link != null);
         PeerLink toA = await().until(() -> b.transport.link(A), link -> link != null);
         String large = "x".repeat(300_000);

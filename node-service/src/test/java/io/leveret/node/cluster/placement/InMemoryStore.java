@@ -46,13 +46,13 @@ final class InMemoryStore implements MetadataStore {
     /** Applies a command as if another node had proposed it. */
     Outcome apply(ClusterCommand command) {
         Outcome outcome = scene.apply(command);
-        listeners.forEach(each -> each.changed(scene.delta, scene.image));
+        listeners.forEach(each -> each.onMetadataChanged(scene.delta, scene.image));
         return outcome;
     }
 
     /** Notifies the listeners after the test has changed the scene directly. */
     void changed() {
-        listeners.forEach(each -> each.changed(scene.delta, scene.image));
+        listeners.forEach(each -> each.onMetadataChanged(scene.delta, scene.image));
     }
 
     /**
@@ -117,7 +117,7 @@ final class InMemoryStore implements MetadataStore {
     public void addListener(DefinitionsListener listener) {}
 
     @Override
-    public CompletionStage<?> voteEnded(NodeName forgotten) {
+    public CompletionStage<?> whenVoterRemoved(NodeName forgotten) {
         return CompletableFuture.completedFuture(true);
     }
 
@@ -147,7 +147,7 @@ final class InMemoryStore implements MetadataStore {
     }
 
     @Override
-    public boolean isAnsweredBy(NodeName node) {
+    public boolean hasRecentResponseFrom(NodeName node) {
         return isRaftLeader && answering.contains(node);
     }
 
@@ -167,7 +167,7 @@ final class InMemoryStore implements MetadataStore {
     }
 
     @Override
-    public CompletionStage<DefinitionsImage> upToDate() {
+    public CompletionStage<DefinitionsImage> fetchLatest() {
         return clusterUpToDate().thenApply(ClusterImage::definitions);
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OrderlyMovesTest {
-    private static final long PATIENCE_MILLIS = LeaderMover.PATIENCE_NANOS / 1_000_000;
+    private static final long PATIENCE_MILLIS = LeaderMover.HANDOVER_TIMEOUT_NANOS / 1_000_000;
 
     private final Scene scene = new Scene("ABC");
     private final InMemoryStore store = new InMemoryStore(scene);

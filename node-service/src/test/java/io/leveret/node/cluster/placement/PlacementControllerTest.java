@@ -37,7 +37,7 @@ class PlacementControllerTest {
             seen,
             loop,
             loop,
-            PlacementSettings.standard(UNSEEN_GRACE),
+            PlacementSettings.defaults(UNSEEN_GRACE),
             step -> store.propose(new ClusterCommand.Move(List.of(step))));
 
     /** Membership as the test sets it. */
@@ -61,7 +61,7 @@ class PlacementControllerTest {
         }
 
         @Override
-        public void onChange(Runnable task) {
+        public void addChangeListener(Runnable task) {
             listeners.add(task);
         }
     }
@@ -152,7 +152,7 @@ class PlacementControllerTest {
 
     @Test
     void manyQueuesShareOneCommandWithOneStepEach() {
-        for (int i = 0; i < PlacementController.MAX_ADDS; i++) {
+        for (int i = 0; i < PlacementController.MAX_IN_FLIGHT_ADDS; i++) {
             scene.declare("q" + i, "A");
         }
         policy(Scene.all());
@@ -163,13 +163,13 @@ class PlacementControllerTest {
             assertThat(each.steps().stream().map(AddReplica.Step::incarnation)).doesNotHaveDuplicates();
         }
         pass(200);
-        assertThat(scene.image.load(n("B")).replicas()).isEqualTo(PlacementController.MAX_ADDS);
-        assertThat(scene.image.load(n("C")).replicas()).isEqualTo(PlacementController.MAX_ADDS);
+        assertThat(scene.image.load(n("B")).replicas()).isEqualTo(PlacementController.MAX_IN_FLIGHT_ADDS);
+        assertThat(scene.image.load(n("C")).replicas()).isEqualTo(PlacementController.MAX_IN_FLIGHT_ADDS);
     }
 
     @Test
     void mirrorsAreAddedInBatches() {
-        for (int i = 0; i < PlacementController.MAX_ADDS + 300; i++) {
+        for (int i = 0; i < PlacementController.MAX_IN_FLIGHT_ADDS + 300; i++) {
             scene.declare("q" + i, "A");
         }
         policy(Scene.all());
@@ -177,17 +177,17 @@ class PlacementControllerTest {
         int steps = proposed(AddReplica.class).stream()
                 .mapToInt(each -> each.steps().size())
                 .sum();
-        assertThat(steps).isEqualTo(PlacementController.MAX_ADDS);
+        assertThat(steps).isEqualTo(PlacementController.MAX_IN_FLIGHT_ADDS);
         pass(500);
-        assertThat(scene.image.load(n("B")).replicas()).isEqualTo(PlacementController.MAX_ADDS + 300);
-        assertThat(scene.image.load(n("C")).replicas()).isEqualTo(PlacementController.MAX_ADDS + 300);
+        assertThat(scene.image.load(n("B")).replicas()).isEqualTo(PlacementController.MAX_IN_FLIGHT_ADDS + 300);
+        assertThat(scene.image.load(n("C")).replicas()).isEqualTo(PlacementController.MAX_IN_FLIGHT_ADDS + 300);
     }
 
     @Test
     void allQueuesAreVisitedEvenIfTheyExceedOneRound() {
         policy(Scene.exactly(2));
         pass(100);
-        int queues = PlacementController.CONCERNED_MAX + 10;
+        int queues = PlacementController.MAX_DIRTY_QUEUES + 10;
         for (int i = 0; i < queues; i++) {
             scene.declare("q" + i, "A");
             store.changed();
@@ -202,14 +202,14 @@ class PlacementControllerTest {
     @Test
     void aSweepGoesOnAfterANameOfTheGreatestLength() {
         store.isRaftLeader = false;
-        for (int i = 0; i <= PlacementController.QUEUES_PER_TURN; i++) {
+        for (int i = 0; i <= PlacementController.QUEUES_PER_PASS; i++) {
             scene.declare("q".repeat(251) + (1_000 + i), "A");
         }
         policy(Scene.all());
         pass(100);
         store.isRaftLeader = true;
         pass(2_000);
-        assertThat(scene.image.load(n("B")).replicas()).isEqualTo(PlacementController.QUEUES_PER_TURN + 1);
+        assertThat(scene.image.load(n("B")).replicas()).isEqualTo(PlacementController.QUEUES_PER_PASS + 1);
         assertThat(scene.image.placements(new VhostName("!".repeat(255)))).isEmpty();
     }
 
@@ -447,7 +447,7 @@ class PlacementControllerTest {
             scene.declare("a" + i, "ABC");
         }
         RebalancePlanner forecast = new RebalancePlanner();
-        assertThat(forecast.rebalance(scene.image, queue -> 1, false).leaders())
+        assertThat(forecast.preview(scene.image, queue -> 1, false).leaders())
                 .containsExactly(
                         new QueueMoves(n("A").value(), n("B").value(), 3),
                         new QueueMoves(n("A").value(), n("C").value(), 3));
@@ -472,7 +472,7 @@ class PlacementControllerTest {
         scene.declare("good", "A");
         policy(Map.of("ha-mode", "all"));
         pass(500);
-        controller.bringBack(List.of(Scene.q("bad")));
+        controller.moveLeadersToLocalNode(List.of(Scene.q("bad")));
 
         assertThat(scene.queue("good").nodes()).hasSize(3);
         assertThat(scene.queue("bad").nodes()).isEqualTo(Scene.nodes("AB"));

@@ -338,9 +338,9 @@ class PlacementPlannerTest {
         scene.policy(exactly(2));
         PlannedLoads loads = new PlannedLoads(scene.image);
         for (int i = 0; i < 30; i++) {
-            PlacementStep.Add step =
-                    (PlacementStep.Add) PlacementPlanner.next(loads, scene.queue("q" + i), scene.mirroring("q" + i));
-            loads.added(step.node());
+            PlacementStep.Add step = (PlacementStep.Add)
+                    PlacementPlanner.nextStep(loads, scene.queue("q" + i), scene.mirroring("q" + i));
+            loads.recordReplicaAdded(step.node());
             added.merge(step.node().value(), 1, Integer::sum);
         }
         assertThat(added).isEqualTo(Map.of("B", 10, "C", 10, "D", 10));

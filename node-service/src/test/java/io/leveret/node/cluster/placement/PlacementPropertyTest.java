@@ -31,7 +31,7 @@ class PlacementPropertyTest {
      * One addition and one removal for each node, and two moves: away from the old leader, and to a node that came into
      * sync later.
      */
-    private static final int STEPS_MAX = 2 * NODES.length() + 2;
+    private static final int MAX_STEPS = 2 * NODES.length() + 2;
 
     @Test
     void everyStepIsSafeAndTheStepsEndWhereThePolicyWants() {
@@ -208,7 +208,7 @@ class PlacementPropertyTest {
                     isMoving = didStep;
                 }
                 steps += didStep ? 1 : 0;
-                assertThat(steps).as("steps").isLessThanOrEqualTo(STEPS_MAX);
+                assertThat(steps).as("steps").isLessThanOrEqualTo(MAX_STEPS);
             }
             QueuePlacement queue = scene.queue(name);
             if (queue.leader() != null) {

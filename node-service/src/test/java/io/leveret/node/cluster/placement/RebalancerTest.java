@@ -39,14 +39,14 @@ class RebalancerTest {
         Cluster(String nodes, int copies) {
             scene = new Scene(nodes);
             scene.policy(Scene.exactly(copies));
-            scene.apply(new ClusterCommand.Define(FeatureFlags.enabling(Feature.REPLICA_PLACEMENT.flag())));
+            scene.apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.REPLICA_PLACEMENT.flag())));
             store = new InMemoryStore(scene);
             controller = new PlacementController(
                     store,
                     this,
                     loop,
                     loop,
-                    PlacementSettings.standard(Duration.ofSeconds(10)),
+                    PlacementSettings.defaults(Duration.ofSeconds(10)),
                     step -> store.propose(new ClusterCommand.Move(List.of(step))));
             controller.start();
             PlacementSyncTrigger.start(store, loop, synchronising::add);
@@ -70,7 +70,7 @@ class RebalancerTest {
         }
 
         @Override
-        public void onChange(Runnable task) {}
+        public void addChangeListener(Runnable task) {}
 
         void declare(int count, String nodes) {
             for (int i = 0; i < count; i++) {
@@ -125,7 +125,7 @@ class RebalancerTest {
         }
 
         RebalancePlan plan() {
-            return new RebalancePlanner().rebalance(scene.image, queue -> 1, true);
+            return new RebalancePlanner().preview(scene.image, queue -> 1, true);
         }
 
         List<Integer> replicas() {
@@ -173,7 +173,7 @@ class RebalancerTest {
     void anEmptyNodeGetsItsShareSomeQueuesAtATime() {
         three.declare(90, "AB");
         RebalanceTracker run = three.begin();
-        assertThat(three.scene.image.tasks()).hasSizeLessThanOrEqualTo(Rebalancer.MOVES_MAX);
+        assertThat(three.scene.image.tasks()).hasSizeLessThanOrEqualTo(Rebalancer.MAX_CONCURRENT_MOVES);
         assertThat(three.after(10, run)).isEqualTo(new RebalanceProgress(60, 60, true, 60, 60, List.of()));
         assertThat(three.replicas()).containsExactly(60, 60, 60);
         assertThat(three.leaders()).containsExactly(30, 30, 30);
@@ -201,7 +201,8 @@ class RebalancerTest {
     void theMovesEndWithTheNodeThatBeganThem() {
         three.scene.up("D", true);
         three.declare(1, "AB");
-        String task = new ReplicaMove(three.scene.queue("q0").incarnation(), n("B"), n("C")).task(three.scene.image);
+        String task =
+                new ReplicaMove(three.scene.queue("q0").incarnation(), n("B"), n("C")).taskName(three.scene.image);
         three.isCopying = false;
         three.store.apply(new ClusterCommand.TakeTask(task, n("D"), 1));
         three.pass(2);
@@ -256,7 +257,7 @@ class RebalancerTest {
         Scene old = new Scene("ABC");
         old.policy(Scene.exactly(2));
         List.of("p", "q", "r").forEach(each -> old.declare(each, "AB"));
-        RebalancePlan plan = new RebalancePlanner().rebalance(old.image, queue -> 1, true);
+        RebalancePlan plan = new RebalancePlanner().preview(old.image, queue -> 1, true);
         assertThat(plan.replicas()).isEmpty();
         assertThat(plan.leaders()).containsExactly(new QueueMoves("A", "B", 1));
         assertThat(plan.notes()).singleElement().asString().contains("replica_placement");

@@ -173,22 +173,22 @@ final class Scene {
 
     @Nullable
     PlacementStep next(String name) {
-        return PlacementPlanner.next(new PlannedLoads(image), queue(name), mirroring(name));
+        return PlacementPlanner.nextStep(new PlannedLoads(image), queue(name), mirroring(name));
     }
 
     String target(String name) {
-        return letters(PlacementPlanner.target(new PlannedLoads(image), queue(name), mirroring(name)));
+        return letters(PlacementPlanner.targetNodes(new PlannedLoads(image), queue(name), mirroring(name)));
     }
 
     Outcome take(String name, PlacementStep step) {
         QueuePlacement queue = queue(name);
         if (step instanceof PlacementStep.Add add) {
-            return apply(new ClusterCommand.AddReplica(List.of(add.of(queue))));
+            return apply(new ClusterCommand.AddReplica(List.of(add.toCommandStep(queue))));
         }
         if (step instanceof PlacementStep.Remove remove) {
-            return apply(new ClusterCommand.RemoveReplica(List.of(remove.of(queue))));
+            return apply(new ClusterCommand.RemoveReplica(List.of(remove.toCommandStep(queue))));
         }
-        return apply(new ClusterCommand.Move(List.of(((PlacementStep.Lead) step).of(queue))));
+        return apply(new ClusterCommand.Move(List.of(((PlacementStep.Lead) step).toCommandStep(queue))));
     }
 
     /**

@@ -28,7 +28,8 @@ class UnresponsiveNodeDetectorTest {
     @Test
     void aNodeIsDueAfterTheWholeSilence() {
         assertThat(due("1111111111")).isEqualTo("....!....!");
-        assertThat(watch.suspicion().plus(watch.interval().multipliedBy(4))).hasSeconds(2);
+        assertThat(watch.suspicionTimeout().plus(watch.checkInterval().multipliedBy(4)))
+                .hasSeconds(2);
     }
 
     @Test

@@ -21,24 +21,24 @@ class HistoryComparisonTest {
 
     @Test
     void onlyAMajorityMakesANodeGiveUpItsMetadata() {
-        comparison.answered(C, Match.UNKNOWN);
+        comparison.onResponse(C, Match.UNKNOWN);
         assertThat(verdict()).isEqualTo(Verdict.OPEN);
-        comparison.answered(B, Match.CONTRADICTS);
-        comparison.answered(new NodeName("learner"), Match.CONTRADICTS);
+        comparison.onResponse(B, Match.CONTRADICTS);
+        comparison.onResponse(new NodeName("learner"), Match.CONTRADICTS);
         assertThat(verdict()).isEqualTo(Verdict.DISPUTED);
-        comparison.answered(C, Match.SAME);
+        comparison.onResponse(C, Match.SAME);
         assertThat(verdict()).isEqualTo(Verdict.CONFIRMED);
-        comparison.answered(C, Match.CONTRADICTS);
+        comparison.onResponse(C, Match.CONTRADICTS);
         assertThat(verdict()).isEqualTo(Verdict.OUTVOTED);
     }
 
     @Test
     void aContradictionStandsUntilItsNodeHasANewLink() {
-        comparison.answered(B, Match.CONTRADICTS);
-        comparison.newRound();
-        comparison.answered(B, Match.SAME);
+        comparison.onResponse(B, Match.CONTRADICTS);
+        comparison.startRound();
+        comparison.onResponse(B, Match.SAME);
         assertThat(verdict()).isEqualTo(Verdict.DISPUTED);
-        comparison.linked(B);
+        comparison.onLinkUp(B);
         assertThat(verdict()).isEqualTo(Verdict.CONFIRMED);
     }
 }

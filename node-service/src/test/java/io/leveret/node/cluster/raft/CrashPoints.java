@@ -39,37 +39,37 @@ import java.util.stream.StreamSupport;
  */
 final class CrashPoints extends FileSystemProvider {
     interface Change {
-        void make(Path folder) throws IOException;
+        void make(Path directory) throws IOException;
     }
 
-    private final Path folder;
+    private final Path directory;
     private final Path scratch;
     private final List<Path> copies = new ArrayList<>();
     private final FileSystem system = new Watched();
 
-    private CrashPoints(Path folder, Path scratch) {
-        this.folder = folder;
+    private CrashPoints(Path directory, Path scratch) {
+        this.directory = directory;
         this.scratch = scratch;
     }
 
     /** The folder before the change, and after each of its steps. The folder itself stays as it is. */
-    static List<Path> of(Path folder, Path scratch, Change change) throws IOException {
-        CrashPoints points = new CrashPoints(copy(folder, scratch), scratch);
+    static List<Path> of(Path directory, Path scratch, Change change) throws IOException {
+        CrashPoints points = new CrashPoints(copy(directory, scratch), scratch);
         points.step();
-        change.make(points.watched(points.folder));
+        change.make(points.watched(points.directory));
         return points.copies;
     }
 
-    static Path copy(Path folder, Path scratch) throws IOException {
+    static Path copy(Path directory, Path scratch) throws IOException {
         Path copy = Files.createTempDirectory(scratch, "copy").resolve("data");
-        for (Path each : FileTree.list(folder)) {
-            Files.copy(each, copy.resolve(folder.relativize(each)));
+        for (Path each : FileTree.list(directory)) {
+            Files.copy(each, copy.resolve(directory.relativize(each)));
         }
         return copy;
     }
 
     private void step() throws IOException {
-        copies.add(copy(folder, scratch));
+        copies.add(copy(directory, scratch));
     }
 
     private record Handler(CrashPoints points, Path real) implements InvocationHandler {
@@ -151,7 +151,7 @@ final class CrashPoints extends FileSystemProvider {
 
     @Override
     public void checkAccess(Path path, AccessMode... modes) throws IOException {
-        folder.getFileSystem().provider().checkAccess(plain(path), modes);
+        directory.getFileSystem().provider().checkAccess(plain(path), modes);
     }
 
     @Override

@@ -17,13 +17,13 @@ class EarlyElectionTimerTest {
     private final EarlyElectionTimer election = new EarlyElectionTimer();
 
     private boolean isDue(long millis, NodeName self, NodeName leader) {
-        return election.isDue(Duration.ofMillis(millis).toNanos(), self, leader, VOTERS);
+        return election.checkDue(Duration.ofMillis(millis).toNanos(), self, leader, VOTERS);
     }
 
     @Test
     void theOtherVotersStandOneAfterAnother() {
         assertThat(isDue(0, B, A)).isFalse();
-        election.ended(A, 0);
+        election.onProcessExited(A, 0);
         assertThat(isDue(0, B, A)).isTrue();
         assertThat(isDue(0, C, A)).isFalse();
         assertThat(isDue(300, C, A)).isTrue();
@@ -31,7 +31,7 @@ class EarlyElectionTimerTest {
 
     @Test
     void aNodeThatEndedOnceMayLeadAgain() {
-        election.ended(A, 0);
+        election.onProcessExited(A, 0);
         assertThat(isDue(0, B, C)).isFalse();
         assertThat(isDue(1_000, B, A)).isFalse();
     }

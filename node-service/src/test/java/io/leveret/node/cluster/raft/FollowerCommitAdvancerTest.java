@@ -20,13 +20,13 @@ class FollowerCommitAdvancerTest extends MetadataStores {
     void nobodyWaitsForAStoreThatIsClosed() {
         FollowerCommitAdvancer closing = new FollowerCommitAdvancer(() -> {});
         LogPosition entry = new LogPosition(0, 1, 7);
-        CompletableFuture<?> before = closing.reach(entry, 0);
+        CompletableFuture<?> before = closing.whenApplied(entry, 0);
         assertThat(before).isNotDone();
 
         closing.close();
 
         assertThat(before).isCompletedExceptionally();
-        assertThat(closing.reach(entry, 0)).as("asked after the close").isCompletedExceptionally();
+        assertThat(closing.whenApplied(entry, 0)).as("asked after the close").isCompletedExceptionally();
     }
 
     @Test
@@ -43,13 +43,13 @@ class FollowerCommitAdvancerTest extends MetadataStores {
                     .build()));
             FollowerCommitAdvancer commits = new FollowerCommitAdvancer(() -> {});
             BarrierReads reads = new BarrierReads(link, Duration.ofMinutes(1), () -> {});
-            CompletableFuture<?> foreign = commits.reach(new LogPosition(1, 2, 0), 0);
-            CompletableFuture<?> later = commits.reach(new LogPosition(0, 2, 1), 0);
-            commits.reach(new LogPosition(0, 3, 0), 0);
+            CompletableFuture<?> foreign = commits.whenApplied(new LogPosition(1, 2, 0), 0);
+            CompletableFuture<?> later = commits.whenApplied(new LogPosition(0, 2, 1), 0);
+            commits.whenApplied(new LogPosition(0, 3, 0), 0);
             commits.step(link.division(), 0, reads, 0);
             assertThat(log.getLastCommittedIndex()).isNegative();
 
-            CompletableFuture<?> same = commits.reach(new LogPosition(0, 2, 0), 0);
+            CompletableFuture<?> same = commits.whenApplied(new LogPosition(0, 2, 0), 0);
             commits.step(link.division(), 0, reads, 0);
             await().until(() -> link.division().getInfo().getLastAppliedIndex() == 0);
             assertThat(same).isNotDone();

@@ -36,9 +36,9 @@ class GroupedProposalsTest extends MetadataStores {
         }
         assertThat(indexes).hasSize(COMMANDS).doesNotHaveDuplicates().isSorted();
         assertThat(notYetShown).containsAll(indexes);
-        assertThat(first.applied().index()).as("entries").isLessThan(COMMANDS);
+        assertThat(first.lastApplied().index()).as("entries").isLessThan(COMMANDS);
         for (RatisMetadataStore each : stores.values()) {
-            get(each.reach(first.applied()));
+            get(each.whenApplied(first.lastApplied()));
             assertThat(each.image().vhosts()).hasSize(COMMANDS);
         }
 

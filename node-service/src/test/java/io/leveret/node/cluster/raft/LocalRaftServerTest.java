@@ -28,10 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LocalRaftServerTest {
     private static final int ASKED = 12;
-    private static final int HELD_MAX = 8;
+    private static final int MAX_HELD = 8;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static ServerSocket socket() throws IOException {
         return new ServerSocket(0, ASKED, InetAddress.getByName("127.0.0.1"));
@@ -47,9 +47,9 @@ class LocalRaftServerTest {
             List<CompletableFuture<Throwable>> asked = new ArrayList<>();
             for (int i = 0; i < ASKED; i++) {
                 asked.add(CompletableFuture.supplyAsync(
-                        () -> catchThrowable(() -> link.peers().ask(RaftPeerId.valueOf("b"))), threads));
+                        () -> catchThrowable(() -> link.adminClient().getGroupInfo(RaftPeerId.valueOf("b"))), threads));
             }
-            await().until(() -> asked.stream().filter(CompletableFuture::isDone).count() >= ASKED - HELD_MAX);
+            await().until(() -> asked.stream().filter(CompletableFuture::isDone).count() >= ASKED - MAX_HELD);
             frozen.close();
             assertThat(asked).allSatisfy(each -> assertThat(each.get()).isInstanceOf(IOException.class));
         } finally {
@@ -57,7 +57,7 @@ class LocalRaftServerTest {
         }
     }
 
-    /** See {@link LogAppenderMonitor#repeatVoters}. */
+    /** See {@link LogAppenderMonitor#resendConfiguration}. */
     @Test
     @Timeout(120)
     void aNewLeaderGetsReadyAlthoughTheAnswerToItsFirstEntryIsLost() throws Exception {
@@ -74,7 +74,7 @@ class LocalRaftServerTest {
                         each.node(),
                         voters,
                         "127.0.0.1",
-                        folder.resolve(each.node().value()),
+                        directory.resolve(each.node().value()),
                         "test",
                         Duration.ofSeconds(1));
                 links.add(new LocalRaftServer(settings, MetadataStores.VOTER, group -> new BaseStateMachine(), () -> {
@@ -91,7 +91,7 @@ class LocalRaftServerTest {
                 each.start();
             }
             await().until(() -> {
-                links.forEach(each -> RaftMaintenance.mendAppends(each, 0));
+                links.forEach(each -> RaftMaintenance.repairAppenders(each, 0));
                 return links.stream().anyMatch(each -> each.division().getInfo().isLeaderReady());
             });
             assertThat(isLost).isTrue();
@@ -109,9 +109,9 @@ class LocalRaftServerTest {
                         new Voter(new NodeName("a"), "127.0.0.1", own),
                         new Voter(new NodeName("b"), "127.0.0.1", other)),
                 "127.0.0.1",
-                folder,
+                directory,
                 "test",
                 Duration.ofSeconds(1));
-        return new LocalRaftServer(settings, settings.state(), group -> new BaseStateMachine(), () -> {});
+        return new LocalRaftServer(settings, settings.readState(), group -> new BaseStateMachine(), () -> {});
     }
 }

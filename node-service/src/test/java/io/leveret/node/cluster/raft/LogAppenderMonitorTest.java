@@ -46,11 +46,11 @@ class LogAppenderMonitorTest extends MetadataStores {
         await().until(() -> stores.get(away).image().vhost(new VhostName("in the log")) != null);
         stop(away);
         // As after a kill, which writes no snapshot.
-        Path snapshots = settings(away).group(0).resolve("sm");
+        Path snapshots = settings(away).groupDirectory(0).resolve("sm");
         FileTree.delete(snapshots);
-        FileTree.createFolders(snapshots);
-        await().until(() -> get(leader.raft().strikeOut(RaftPeerId.valueOf(away))));
-        settings(away).files().note(MemberState.JoinState.EMPTY);
+        FileTree.createDirectories(snapshots);
+        await().until(() -> get(leader.raft().removeVoter(RaftPeerId.valueOf(away))));
+        settings(away).files().writeEntry(MemberState.JoinState.EMPTY);
 
         get(start(away));
 

@@ -58,21 +58,21 @@ class MemberCrashTest {
     private Path data;
 
     @BeforeEach
-    void createFolder() throws IOException {
+    void createDirectory() throws IOException {
         data = scratch.resolve("data");
-        NodeIdentity.raise(data, new SecureRandomness(), new SystemClock());
+        NodeIdentity.incrementBoot(data, new SecureRandomness(), new SystemClock());
     }
 
     private static MetadataSettings settings(Path data) {
-        return MetadataSettings.of(SELF, VOTERS, "b", MetadataDirectory.in(data), "test", Duration.ZERO);
+        return MetadataSettings.of(SELF, VOTERS, "b", MetadataDirectory.resolve(data), "test", Duration.ZERO);
     }
 
     private static MemberState state(Path data) throws IOException {
-        return settings(data).state();
+        return settings(data).readState();
     }
 
     private static Path group(Path data) throws IOException {
-        return settings(data).group(state(data).generation());
+        return settings(data).groupDirectory(state(data).generation());
     }
 
     private static MajorityReport survivor(int generation) {
@@ -82,27 +82,27 @@ class MemberCrashTest {
 
     /** As {@link GroupFormation} and Ratis do it. @param name tells this log from others */
     private static void beginLog(Path data, JoinState how, String name) throws IOException {
-        MemberFiles.in(data).note(how);
+        MemberFiles.forDataDirectory(data).writeEntry(how);
         Path group = Files.createDirectory(group(data));
         Files.writeString(group.resolve("name"), name);
         Files.createDirectory(group.resolve("current"));
         RaftConfigurationProto.Builder voters = RaftConfigurationProto.newBuilder();
-        VOTERS.forEach(each -> voters.addPeers(LocalRaftServer.peer(each).getRaftPeerProto()));
+        VOTERS.forEach(each -> voters.addPeers(LocalRaftServer.toRaftPeer(each).getRaftPeerProto()));
         Files.write(
-                StoredLog.configuration(group),
+                StoredLog.configurationFile(group),
                 LogEntryProto.newBuilder().setConfigurationEntry(voters).build().toByteArray());
     }
 
     private static String nameOfLog(Path data) throws IOException {
-        return Files.readString(settings(data).log().resolve("name"));
+        return Files.readString(settings(data).logDirectory().resolve("name"));
     }
 
     private static UUID storeId(Path data) throws IOException {
-        return NodeIdentity.last(data).orElseThrow().storeId();
+        return NodeIdentity.readLast(data).orElseThrow().storeId();
     }
 
     private void becomeMember() throws IOException {
-        MemberFiles.in(data).enter(CLUSTER, false);
+        MemberFiles.forDataDirectory(data).enter(CLUSTER, false);
         beginLog(data, JoinState.WITH_VOTERS, "own");
         Files.writeString(Files.createDirectory(data.resolve("journal")).resolve("log-1"), "messages");
     }
@@ -110,8 +110,8 @@ class MemberCrashTest {
     /** What a start does to the files before it opens Raft. */
     private static void start(Path data) throws IOException {
         new DataDirectory(data, null).finishReset(new SecureRandomness(), new SystemClock());
-        ForceBoot.finish(settings(data));
-        MetadataDirectory.refuseForeign(settings(data));
+        ForceBoot.completePreparation(settings(data));
+        MetadataDirectory.rejectForeignLog(settings(data));
     }
 
     /** Returns the folders after the next start, which is killed at each of its steps, too, and then repeated. */
@@ -135,14 +135,14 @@ class MemberCrashTest {
     @Test
     void aFounderVotesOnlyOnceItHasARoster() throws IOException {
         for (Path each : crash(
-                folder -> {
-                    MemberFiles.in(folder).enter(CLUSTER, false);
-                    beginLog(folder, JoinState.WITH_VOTERS, "own");
+                directory -> {
+                    MemberFiles.forDataDirectory(directory).enter(CLUSTER, false);
+                    beginLog(directory, JoinState.WITH_VOTERS, "own");
                 },
                 NEW,
                 VOTER)) {
             assertThat(state(each).stage() == NEW
-                            || MemberFiles.in(each).roster().isPresent())
+                            || MemberFiles.forDataDirectory(each).roster().isPresent())
                     .isTrue();
         }
     }
@@ -150,25 +150,26 @@ class MemberCrashTest {
     @Test
     void aNodeThatJoinsNeverFoundsTheClusterOfItsRoster() throws IOException {
         for (Path each : crash(
-                folder -> {
-                    MemberFiles.in(folder).enter(CLUSTER, true);
-                    beginLog(folder, JoinState.EMPTY, "own");
-                    MemberFiles.in(folder).note(JoinState.JOINED);
+                directory -> {
+                    MemberFiles.forDataDirectory(directory).enter(CLUSTER, true);
+                    beginLog(directory, JoinState.EMPTY, "own");
+                    MemberFiles.forDataDirectory(directory).writeEntry(JoinState.JOINED);
                 },
                 NEW,
                 JOINING,
                 LEARNER,
                 VOTER)) {
             assertThat(state(each).stage() != NEW
-                            || MemberFiles.in(each).roster().isEmpty())
+                            || MemberFiles.forDataDirectory(each).roster().isEmpty())
                     .isTrue();
         }
     }
 
     @Test
     void aJoinThatHasStoredNoRosterDoesNotKeepTheNodeFromFoundingACluster() throws IOException {
-        for (Path each : crash(folder -> MemberFiles.in(folder).enter(CLUSTER, true), NEW, JOINING)) {
-            MemberFiles files = MemberFiles.in(each);
+        for (Path each :
+                crash(directory -> MemberFiles.forDataDirectory(directory).enter(CLUSTER, true), NEW, JOINING)) {
+            MemberFiles files = MemberFiles.forDataDirectory(each);
             boolean hasRoster = files.roster().isPresent();
             // update_cluster_nodes, or the end of a search.
             files.enter(hasRoster ? CLUSTER : ALONE, false);
@@ -181,10 +182,10 @@ class MemberCrashTest {
     void aResetKeepsEverythingOrNothing() throws IOException {
         becomeMember();
         for (Path each : crash(
-                folder -> {
-                    MemberFiles.in(folder).leave(CLUSTER);
-                    MemberFiles.in(folder).beginReset();
-                    start(folder);
+                directory -> {
+                    MemberFiles.forDataDirectory(directory).leave(CLUSTER);
+                    MemberFiles.forDataDirectory(directory).startReset();
+                    start(directory);
                 },
                 VOTER,
                 RESETTING,
@@ -192,20 +193,22 @@ class MemberCrashTest {
             boolean isKept = state(each).stage() == VOTER;
             assertThat(state(each).stage()).isIn(VOTER, NEW);
             assertThat(Files.exists(each.resolve("journal/log-1"))).isEqualTo(isKept);
-            assertThat(MemberFiles.in(each).roster().isPresent()).isEqualTo(isKept);
+            assertThat(MemberFiles.forDataDirectory(each).roster().isPresent()).isEqualTo(isKept);
             assertThat(storeId(each).equals(storeId(data))).isEqualTo(isKept);
-            assertThat(isKept || MemberFiles.in(each).hasLeft(CLUSTER.clusterId()))
+            assertThat(isKept || MemberFiles.forDataDirectory(each).hasLeft(CLUSTER.clusterId()))
                     .isTrue();
         }
     }
 
     @Test
     void aRejectedClaimIsNeverAcceptedAgain() throws IOException {
-        MemberFiles.in(data).enter(ALONE, false);
+        MemberFiles.forDataDirectory(data).enter(ALONE, false);
         beginLog(data, JoinState.WITH_VOTERS, "own");
-        assertThat(MemberFiles.in(data).addClaim(ALONE, CLUSTER, GONE)).isTrue();
-        for (Path each : crash(folder -> MemberFiles.in(folder).rejectClaim(ALONE), VOTER)) {
-            MemberFiles files = MemberFiles.in(each);
+        assertThat(MemberFiles.forDataDirectory(data).addClaim(ALONE, CLUSTER, GONE))
+                .isTrue();
+        for (Path each :
+                crash(directory -> MemberFiles.forDataDirectory(directory).rejectClaim(ALONE), VOTER)) {
+            MemberFiles files = MemberFiles.forDataDirectory(each);
             assertThat(files.claimAgainst(ALONE).isPresent() || !files.addClaim(ALONE, CLUSTER, GONE))
                     .isTrue();
         }
@@ -214,30 +217,30 @@ class MemberCrashTest {
     @Test
     void aRestoredDiskCopyHasALogForItsJournalAndCountsAsReturningUntilItIsUp() throws IOException {
         becomeMember();
-        CrashPoints.Change catchUp = folder -> {
-            MemberFiles.in(folder).giveUpLog(group(folder));
-            beginLog(folder, JoinState.EMPTY, "new");
-            MemberFiles.in(folder).note(JoinState.JOINED);
-            MemberFiles.in(folder).caughtUp();
+        CrashPoints.Change catchUp = directory -> {
+            MemberFiles.forDataDirectory(directory).retireLog(group(directory));
+            beginLog(directory, JoinState.EMPTY, "new");
+            MemberFiles.forDataDirectory(directory).writeEntry(JoinState.JOINED);
+            MemberFiles.forDataDirectory(directory).onCaughtUp();
         };
         for (Path each : crash(catchUp, VOTER, RETURNING, LEARNER, VOTER)) {
             MemberState state = state(each);
             if (nameOfLog(each).equals("new")) {
-                assertThat(state.entry()).isEqualTo(JoinState.JOINED);
+                assertThat(state.joinState()).isEqualTo(JoinState.JOINED);
             }
             assertThat(state.isReturning() || state.equals(state(data))).isTrue();
         }
         catchUp.make(data);
         assertThat(nameOfLog(data)).isEqualTo("new");
-        MemberFiles.in(data).recorded(6);
+        MemberFiles.forDataDirectory(data).onBootRecorded(6);
         assertThat(state(data).isReturning()).isFalse();
     }
 
     @Test
     void aLogThatAForcedStartLeftBehindNeverVotesInTheNewGeneration() throws IOException {
         becomeMember();
-        for (Path each :
-                crash(folder -> ForceBoot.returnTo(survivor(1), settings(folder), Map.of()), VOTER, RETURNING)) {
+        for (Path each : crash(
+                directory -> ForceBoot.prepareRejoin(survivor(1), settings(directory), Map.of()), VOTER, RETURNING)) {
             assertThat(nameOfLog(each)).isEqualTo("own");
             assertThat(state(each).stage() == RETURNING || state(each).generation() == 0)
                     .isTrue();
@@ -247,10 +250,10 @@ class MemberCrashTest {
     @Test
     void aLearnerThatIsLeftBehindAgainKeepsItsFirstLogAndGainsNoVote() throws IOException {
         becomeMember();
-        ForceBoot.returnTo(survivor(1), settings(data), Map.of());
+        ForceBoot.prepareRejoin(survivor(1), settings(data), Map.of());
         beginLog(data, JoinState.EMPTY, "partial");
-        for (Path each :
-                crash(folder -> ForceBoot.returnTo(survivor(2), settings(folder), Map.of()), LEARNER, RETURNING)) {
+        for (Path each : crash(
+                directory -> ForceBoot.prepareRejoin(survivor(2), settings(directory), Map.of()), LEARNER, RETURNING)) {
             assertThat(nameOfLog(each)).isEqualTo("own");
         }
     }
@@ -260,14 +263,14 @@ class MemberCrashTest {
     void aForcedStartHappensWhollyOrNotAtAll() throws IOException {
         becomeMember();
         assertForcedOrUnchanged(
-                crash(folder -> ForceBoot.prepare(settings(folder), Set.of(GONE)), VOTER, FORCING, VOTER));
+                crash(directory -> ForceBoot.prepare(settings(directory), Set.of(GONE)), VOTER, FORCING, VOTER));
     }
 
     @Test
     void aForcedStartOfAReturningNodeDoesNotRevealItsFormerLogBeforeItCounts() throws IOException {
         becomeMember();
-        ForceBoot.returnTo(survivor(1), settings(data), Map.of());
-        CrashPoints.Change force = folder -> ForceBoot.prepare(settings(folder), Set.of(GONE));
+        ForceBoot.prepareRejoin(survivor(1), settings(data), Map.of());
+        CrashPoints.Change force = directory -> ForceBoot.prepare(settings(directory), Set.of(GONE));
         assertForcedOrUnchanged(crash(force, RETURNING, FORCING, VOTER));
         beginLog(data, JoinState.EMPTY, "partial");
         assertForcedOrUnchanged(crash(force, LEARNER, FORCING, LEARNER));
@@ -277,10 +280,10 @@ class MemberCrashTest {
         for (Path each : started) {
             assertThat(nameOfLog(each)).isEqualTo("own");
             if (!state(each).equals(state(data))) {
-                assertThat(state(each).forced()).containsExactly(GONE);
+                assertThat(state(each).forcedBootRemovals()).containsExactly(GONE);
                 assertThat(state(each).generation()).isEqualTo(state(data).generation() + 1);
-                assertThat(state(each).hasFormerLog()).isFalse();
-                assertThat(ForceBoot.voters(group(each))).isEqualTo(1);
+                assertThat(state(each).hasRetiredLog()).isFalse();
+                assertThat(ForceBoot.countVoters(group(each))).isEqualTo(1);
             }
         }
     }
@@ -290,19 +293,22 @@ class MemberCrashTest {
         becomeMember();
         ForceBoot.prepare(settings(data), Set.of(GONE));
         ForceBoot.prepare(settings(data), Set.of());
-        assertThat(state(data).forced()).containsExactly(GONE);
-        MemberFiles.in(data).endForcedStart();
+        assertThat(state(data).forcedBootRemovals()).containsExactly(GONE);
+        MemberFiles.forDataDirectory(data).finishForcedBoot();
         assertThat(state(data).needsAdmission()).isTrue();
     }
 
     @Test
     void anInterruptedForceBootForgetsNobodyWhenAnotherNodeIsForcedInstead() throws IOException {
         becomeMember();
-        for (Path each : crash(folder -> ForceBoot.prepare(settings(folder), Set.of(GONE)), VOTER, FORCING, VOTER)) {
+        for (Path each :
+                crash(directory -> ForceBoot.prepare(settings(directory), Set.of(GONE)), VOTER, FORCING, VOTER)) {
             if (state(each).generation() == 0) {
                 for (Path returning : CrashPoints.of(
-                        each, scratch, folder -> ForceBoot.returnTo(survivor(1), settings(folder), Map.of()))) {
-                    assertThat(state(returning).forced()).isNull();
+                        each,
+                        scratch,
+                        directory -> ForceBoot.prepareRejoin(survivor(1), settings(directory), Map.of()))) {
+                    assertThat(state(returning).forcedBootRemovals()).isNull();
                 }
             }
         }
@@ -314,9 +320,9 @@ class MemberCrashTest {
         Files.writeString(Files.createDirectory(group(data).resolve("sm")).resolve("snapshot.1_1"), "corrupt");
         ErrorLines.expect("the metadata of this node is corrupt");
         crash(
-                folder -> {
-                    MetadataCorruptionCheck.setAside(settings(folder), 1);
-                    beginLog(folder, JoinState.EMPTY, "new");
+                directory -> {
+                    MetadataCorruptionCheck.setAsideIfCorrupt(settings(directory), 1);
+                    beginLog(directory, JoinState.EMPTY, "new");
                 },
                 VOTER,
                 LOST,
@@ -329,14 +335,15 @@ class MemberCrashTest {
         becomeMember();
         MemberFiles.RenameRequest order = new MemberFiles.RenameRequest(new NodeName("z"), SELF);
         for (Path each : crash(
-                folder -> {
-                    MemberFiles.in(folder).store(order);
-                    NodeRenamer.prepare(settings(folder));
+                directory -> {
+                    MemberFiles.forDataDirectory(directory).store(order);
+                    NodeRenamer.prepare(settings(directory));
                 },
                 VOTER,
                 LEARNER)) {
             if (state(each).stage() == LEARNER) {
-                assertThat(MemberFiles.in(each).newName()).contains(order);
+                assertThat(MemberFiles.forDataDirectory(each).readRenameRequest())
+                        .contains(order);
             }
         }
     }
@@ -345,8 +352,10 @@ class MemberCrashTest {
     void aNodeThatHasServedAfterAnotherForcedStartHasAnotherHistory() throws IOException {
         becomeMember();
         ForceBoot.prepare(settings(data), Set.of());
-        assertThat(MemberFiles.in(data).hasOtherHistory(survivor(2))).isFalse();
-        MemberFiles.in(data).recorded(6);
-        assertThat(MemberFiles.in(data).hasOtherHistory(survivor(2))).isTrue();
+        assertThat(MemberFiles.forDataDirectory(data).hasDivergedFrom(survivor(2)))
+                .isFalse();
+        MemberFiles.forDataDirectory(data).onBootRecorded(6);
+        assertThat(MemberFiles.forDataDirectory(data).hasDivergedFrom(survivor(2)))
+                .isTrue();
     }
 }

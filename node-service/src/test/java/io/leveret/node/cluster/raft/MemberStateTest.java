@@ -31,13 +31,13 @@ class MemberStateTest {
     private static Stream<MemberState> all() {
         List<MemberState> all = new ArrayList<>();
         for (LogState log : LogState.values()) {
-            for (JoinState entry : JoinState.values()) {
+            for (JoinState joinState : JoinState.values()) {
                 for (int bits = 0; bits < 16; bits++) {
                     all.add(new MemberState(
                             (bits & 1) > 0,
                             2,
                             log,
-                            entry,
+                            joinState,
                             (bits & 2) > 0,
                             (bits & 4) > 0,
                             (bits & 8) > 0 ? FORGOTTEN : null));
@@ -55,61 +55,63 @@ class MemberStateTest {
     @Test
     void eachStateIsReadFromTheFilesOfTheReleases(@TempDir Path scratch) throws IOException {
         for (MemberState each : all().toList()) {
-            Path folder =
+            Path directory =
                     Files.createDirectory(Files.createTempDirectory(scratch, "").resolve("metadata"));
             MetadataSettings settings = MetadataSettings.of(
-                    SELF, List.of(new MetadataSettings.Voter(SELF, "b", 1)), "b", folder, "test", Duration.ZERO);
-            Files.writeString(folder.resolve("generation"), "2\n");
-            Files.writeString(folder.resolve("forced"), each.forced() == null ? "3\nc" : "2\nc");
-            if (each.entry() != JoinState.NONE) {
-                Files.writeString(folder.resolve("begun"), WORDS.get(each.entry()));
+                    SELF, List.of(new MetadataSettings.Voter(SELF, "b", 1)), "b", directory, "test", Duration.ZERO);
+            Files.writeString(directory.resolve("generation"), "2\n");
+            Files.writeString(directory.resolve("forced"), each.forcedBootRemovals() == null ? "3\nc" : "2\nc");
+            if (each.joinState() != JoinState.NONE) {
+                Files.writeString(directory.resolve("begun"), WORDS.get(each.joinState()));
             }
             if (each.isResetting()) {
-                Files.createFile(folder.resolveSibling("resetting"));
+                Files.createFile(directory.resolveSibling("resetting"));
             }
             if (each.isOutdated()) {
-                Files.createFile(folder.resolve("outdated"));
+                Files.createFile(directory.resolve("outdated"));
             }
-            if (each.hasFormerLog()) {
-                Files.createDirectories(folder.resolve("left-behind/log/current"));
+            if (each.hasRetiredLog()) {
+                Files.createDirectories(directory.resolve("left-behind/log/current"));
             }
             if (each.log() == LogState.UNFORMATTED) {
-                Files.createDirectory(settings.group(2));
+                Files.createDirectory(settings.groupDirectory(2));
             } else if (each.log() != LogState.NONE) {
-                Path group = settings.group(Map.of(LogState.OWN, 2, LogState.PREVIOUS, 1, LogState.FOREIGN, 7)
+                Path group = settings.groupDirectory(Map.of(LogState.OWN, 2, LogState.PREVIOUS, 1, LogState.FOREIGN, 7)
                         .get(each.log()));
                 Files.createFile(
                         Files.createDirectories(group.resolve("current")).resolve("raft-meta.conf"));
             }
-            assertThat(settings.state()).isEqualTo(each);
+            assertThat(settings.readState()).isEqualTo(each);
         }
     }
 
     @Test
     void exactlyTheOwnLogOfANodeThatHasJoinedVotes() {
         assertThat(in(Stage.VOTER))
-                .containsExactlyElementsOf(all().filter(each -> !each.isResetting() && each.entry() != JoinState.EMPTY)
-                        .filter(each -> each.log() == LogState.OWN || each.log() == LogState.UNFORMATTED)
-                        .toList());
+                .containsExactlyElementsOf(
+                        all().filter(each -> !each.isResetting() && each.joinState() != JoinState.EMPTY)
+                                .filter(each -> each.log() == LogState.OWN || each.log() == LogState.UNFORMATTED)
+                                .toList());
     }
 
     @Test
     void onlyAForcedStartLetsALogVoteWithoutAskingThePeers() {
         assertThat(all().filter(MemberState::needsAdmission))
-                .containsExactlyElementsOf(
-                        in(Stage.VOTER).filter(each -> each.forced() == null).toList());
+                .containsExactlyElementsOf(in(Stage.VOTER)
+                        .filter(each -> each.forcedBootRemovals() == null)
+                        .toList());
         assertThat(in(Stage.FORCING))
                 .isNotEmpty()
-                .allMatch(each -> each.forced() != null || each.log() == LogState.PREVIOUS);
+                .allMatch(each -> each.forcedBootRemovals() != null || each.log() == LogState.PREVIOUS);
     }
 
     @Test
     void aNodeThatKnowsOfAClusterWithALogFoundsNone() {
         assertThat(in(Stage.NEW))
                 .isNotEmpty()
-                .allMatch(each -> each.log() == LogState.NONE && !each.hasFormerLog() && !each.awaitsLog())
+                .allMatch(each -> each.log() == LogState.NONE && !each.hasRetiredLog() && !each.awaitsLog())
                 .noneMatch(each -> List.of(JoinState.JOINING, JoinState.EMPTY, JoinState.LOST)
-                        .contains(each.entry()));
+                        .contains(each.joinState()));
     }
 
     @Test

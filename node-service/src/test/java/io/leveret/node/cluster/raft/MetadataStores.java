@@ -37,7 +37,7 @@ abstract class MetadataStores {
             new MemberState(false, 0, MemberState.LogState.OWN, MemberState.JoinState.WITH_VOTERS, false, false, null);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     final Map<String, RatisMetadataStore> stores = new LinkedHashMap<>();
     final List<String> faults = new CopyOnWriteArrayList<>();
@@ -70,7 +70,7 @@ abstract class MetadataStores {
                 n(name),
                 voters,
                 "127.0.0.1",
-                folder.resolve(name).resolve("metadata"),
+                directory.resolve(name).resolve("metadata"),
                 "test",
                 electionMin,
                 Duration.ofSeconds(1),
@@ -84,11 +84,11 @@ abstract class MetadataStores {
     }
 
     CompletionStage<?> start(String name, NodeClock clock) throws IOException {
-        Path home = folder.resolve(name);
+        Path home = directory.resolve(name);
         MetadataSettings settings = settings(name);
         RatisMetadataStore store = new RatisMetadataStore(
                 settings,
-                NodeIdentity.raise(home, new SecureRandomness(), clock),
+                NodeIdentity.incrementBoot(home, new SecureRandomness(), clock),
                 (image, change, client) -> List.of(client),
                 clock,
                 this::fault);

@@ -32,6 +32,7 @@ class RaftAuthInterceptorTest extends MetadataStores {
             assertThatThrownBy(groups::list).hasStackTraceContaining("not a node of this cluster");
             assertThatThrownBy(() -> groups.add(guessed)).hasStackTraceContaining("not a node of this cluster");
         }
-        assertThat(stores.get("a@host").raft().peers().ask(node.getId())).isNotNull();
+        assertThat(stores.get("a@host").raft().adminClient().getGroupInfo(node.getId()))
+                .isNotNull();
     }
 }

@@ -19,12 +19,12 @@ class RaftFsyncsTest extends MetadataStores {
                 .findFirst()
                 .orElseThrow();
         stop(follower);
-        FileTree.delete(folder.resolve(follower));
+        FileTree.delete(directory.resolve(follower));
         for (RatisMetadataStore each : stores.values()) {
             get(each.submit(vhost("v")));
             get(each.takeSnapshot());
         }
-        String group = settings(follower).group(0).toString();
+        String group = settings(follower).groupDirectory(0).toString();
 
         List<String> joining = Fsyncs.during(() -> get(start(follower)));
         assertThat(stores.get(follower).image().vhost(new VhostName("v"))).isNotNull();

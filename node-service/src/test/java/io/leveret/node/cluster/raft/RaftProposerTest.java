@@ -57,7 +57,7 @@ class RaftProposerTest {
     void proposalsThatComeDuringAnEntryShareTheNextOne() throws Exception {
         NodeName node = new NodeName("rabbit1@localhost");
         QuickRaft raft = new QuickRaft();
-        NodeIdentity identity = NodeIdentity.raise(home, new SecureRandomness(), new SystemClock());
+        NodeIdentity identity = NodeIdentity.incrementBoot(home, new SecureRandomness(), new SystemClock());
         RaftProposer proposer = new RaftProposer(node, identity, raft, Duration.ofMinutes(1), (command, point) -> {});
         for (int i = 0; i < 10; i++) {
             proposer.propose(new ClusterCommand.SetDraining(node, true), "somebody", i);
@@ -65,7 +65,7 @@ class RaftProposerTest {
         }
         assertThat(raft.written).as("only the first is sent at once").hasSize(1);
 
-        proposer.applied(CommandCodec.decode(raft.written.remove()).op(), Outcome.CREATED);
+        proposer.onApplied(CommandCodec.decode(raft.written.remove()).proposalId(), Outcome.CREATED);
         proposer.step(10);
         assertThat(CommandCodec.ungroup(raft.written.remove())).hasSize(9);
 
@@ -82,13 +82,13 @@ class RaftProposerTest {
     void theLastProposalMayBeAppliedWhileTheNextOneIsSent() throws Exception {
         NodeName node = new NodeName("rabbit1@localhost");
         QuickRaft raft = new QuickRaft();
-        NodeIdentity identity = NodeIdentity.raise(home, new SecureRandomness(), new SystemClock());
+        NodeIdentity identity = NodeIdentity.incrementBoot(home, new SecureRandomness(), new SystemClock());
         RaftProposer proposer = new RaftProposer(node, identity, raft, Duration.ofMinutes(1), (command, point) -> {});
         ExecutorService log = Executors.newSingleThreadExecutor();
         try {
             Future<?> applying = log.submit(() -> {
                 for (int i = 0; i < PROPOSALS; i++) {
-                    proposer.applied(CommandCodec.decode(raft.written.take()).op(), Outcome.CREATED);
+                    proposer.onApplied(CommandCodec.decode(raft.written.take()).proposalId(), Outcome.CREATED);
                 }
                 return null;
             });

@@ -50,7 +50,7 @@ class RatisMetadataStoreTest extends MetadataStores {
                 NAMES.stream()
                         .map(Scenario::n)
                         .filter(other -> !other.equals(each.localNode()))
-                        .forEach(each::reachableAgain);
+                        .forEach(each::onNodeReachable);
             }
             for (RatisMetadataStore each : stores.values()) {
                 String name = "after " + each.localNode();
@@ -91,7 +91,7 @@ class RatisMetadataStoreTest extends MetadataStores {
         for (int i = 0; i < 20; i++) {
             assertThat(get(one.submit(vhost("v" + i)))).isEqualTo(Outcome.CREATED);
             assertThat(one.image().vhost(new VhostName("v" + i))).isNotNull();
-            assertThat(get(two.upToDate()).vhost(new VhostName("v" + i))).isNotNull();
+            assertThat(get(two.fetchLatest()).vhost(new VhostName("v" + i))).isNotNull();
         }
         assertThat(get(one.submit(vhost("v0")))).isEqualTo(Outcome.UNCHANGED);
 
@@ -128,7 +128,7 @@ class RatisMetadataStoreTest extends MetadataStores {
             VhostName name = new VhostName("v" + i);
             get(all.get(i % all.size()).submit(vhost(name.value())));
             for (RatisMetadataStore each : all) {
-                assertThat(get(each.upToDate()).vhost(name)).isNotNull();
+                assertThat(get(each.fetchLatest()).vhost(name)).isNotNull();
             }
         }
     }
@@ -154,7 +154,7 @@ class RatisMetadataStoreTest extends MetadataStores {
     void aChangeIsReportedByTheNodeThatProposedItAndNoOther() throws Exception {
         startAll();
         List<String> reports = new CopyOnWriteArrayList<>();
-        stores.forEach((node, store) -> store.reportOwnChanges(change ->
+        stores.forEach((node, store) -> store.setOwnChangeListener(change ->
                 reports.add(node + " " + change.author() + " " + change.delta().vhostsCreated())));
         get(stores.get("a@host").submit(vhost("v1"), "ann"));
         get(stores.get("b@host").submit(vhost("v2"), "bob"));
@@ -203,12 +203,12 @@ class RatisMetadataStoreTest extends MetadataStores {
         await().until(survivor::hasMajority);
         survivor.addMajorityListener(new MajorityListener() {
             @Override
-            public void majorityLost() {
+            public void onMajorityLost() {
                 events.add("lost");
             }
 
             @Override
-            public void majorityBack() {
+            public void onMajorityRegained() {
                 events.add("back");
             }
         });
@@ -234,7 +234,7 @@ class RatisMetadataStoreTest extends MetadataStores {
         String former = leader();
         RatisMetadataStore suspended = stores.get(former);
         await().until(suspended::hasMajority);
-        assertThat(suspended.isDispensable()).isTrue();
+        assertThat(suspended.hasMajorityWithoutSelf()).isTrue();
 
         suspended.suspend(true);
         await().until(() -> !suspended.hasMajority() && !leader().equals(former));
@@ -254,7 +254,7 @@ class RatisMetadataStoreTest extends MetadataStores {
         startAll();
         String former = leader();
         stop(former);
-        stores.values().forEach(each -> each.processEnded(n(former)));
+        stores.values().forEach(each -> each.onProcessExited(n(former)));
         assertThat(leader()).isNotEqualTo(former);
         assertThat(get(stores.get(leader()).submit(vhost("meanwhile")))).isEqualTo(Outcome.CREATED);
     }
@@ -276,11 +276,11 @@ class RatisMetadataStoreTest extends MetadataStores {
         get(store.submit(vhost("before")));
         get(store.submit(declaration("before", "q")));
         stop(wiped);
-        removeTree(folder.resolve(wiped));
+        removeTree(directory.resolve(wiped));
         get(store.submit(vhost("meanwhile")));
         get(start(wiped));
         RatisMetadataStore back = stores.get(wiped);
-        assertThat(get(back.upToDate()).vhosts()).hasSize(2);
+        assertThat(get(back.fetchLatest()).vhosts()).hasSize(2);
         up(wiped);
         assertThat(back.cluster().node(n(wiped)).storeId()).isEqualTo(back.storeId());
         assertThat(get(back.submit(vhost("after")))).isEqualTo(Outcome.CREATED);
@@ -288,7 +288,7 @@ class RatisMetadataStoreTest extends MetadataStores {
         // Once more, now with a wrong clock: no boot is used twice, and the next start continues the count.
         long recorded = back.boot();
         stop(wiped);
-        removeTree(folder.resolve(wiped));
+        removeTree(directory.resolve(wiped));
         CompletionStage<?> refused = start(wiped, new NodeClock() {
             @Override
             public long nanoTime() {
@@ -328,9 +328,9 @@ class RatisMetadataStoreTest extends MetadataStores {
         QueuePlacement placement = store.cluster().placement(QueueName.of("before", "q"));
         assertThat(placement.epoch()).isGreaterThan(1L << 48).isGreaterThan(epoch);
 
-        removeTree(folder.resolve("b@host"));
+        removeTree(directory.resolve("b@host"));
         get(start("b@host"));
-        assertThat(get(stores.get("b@host").upToDate()).vhost(new VhostName("before")))
+        assertThat(get(stores.get("b@host").fetchLatest()).vhost(new VhostName("before")))
                 .isNotNull();
         up("b@host");
     }
@@ -367,14 +367,14 @@ class RatisMetadataStoreTest extends MetadataStores {
     }
 
     @Test
-    void aDamagedSnapshotPreventsTheStart() throws Exception {
+    void aCorruptSnapshotPreventsTheStart() throws Exception {
         voters = voters.subList(0, 1);
         get(start("a@host"));
         RatisMetadataStore store = stores.get("a@host");
         get(store.submit(vhost("v")));
         get(store.takeSnapshot());
         stop("a@host");
-        damage("a@host", "snapshot\\.\\d+_\\d+");
+        corrupt("a@host", "snapshot\\.\\d+_\\d+");
         assertThatThrownBy(() -> start("a@host"))
                 .hasMessageContaining("no other node has it")
                 .hasMessageContaining("snapshot.");
@@ -384,31 +384,31 @@ class RatisMetadataStoreTest extends MetadataStores {
     void aNodeWithADamagedLogTakesTheMetadataFromTheOthers() throws Exception {
         ErrorLines.expect("the metadata of this node is corrupt");
         startAll();
-        String damaged = NAMES.stream()
+        String corrupt = NAMES.stream()
                 .filter(each -> !each.equals(leader()))
                 .findFirst()
                 .orElseThrow();
         get(stores.get(leader()).submit(vhost("before")));
-        get(stores.get(damaged).upToDate());
-        stop(damaged);
-        damage(damaged, "log_.*");
+        get(stores.get(corrupt).fetchLatest());
+        stop(corrupt);
+        corrupt(corrupt, "log_.*");
         get(stores.get(leader()).submit(vhost("meanwhile")));
 
-        get(start(damaged));
+        get(start(corrupt));
 
-        DefinitionsImage image = get(stores.get(damaged).upToDate());
+        DefinitionsImage image = get(stores.get(corrupt).fetchLatest());
         assertThat(image.vhost(new VhostName("before"))).isNotNull();
         assertThat(image.vhost(new VhostName("meanwhile"))).isNotNull();
         await().until(() -> stores.get(leader()).voters().size() == NAMES.size());
-        try (Stream<Path> kept = Files.list(folder.resolve(damaged))) {
+        try (Stream<Path> kept = Files.list(directory.resolve(corrupt))) {
             assertThat(kept).anyMatch(each -> each.getFileName().toString().startsWith("metadata-damaged-"));
         }
     }
 
     /** Changes a byte in each file of this name. */
-    private void damage(String node, String name) throws IOException {
+    private void corrupt(String node, String name) throws IOException {
         List<Path> files;
-        try (Stream<Path> all = Files.walk(folder.resolve(node))) {
+        try (Stream<Path> all = Files.walk(directory.resolve(node))) {
             files = all.filter(each -> each.getFileName().toString().matches(name))
                     .toList();
         }

@@ -22,7 +22,7 @@ class StuckLeaderTest extends MetadataStores {
                 NAMES.stream().filter(each -> !each.equals(leader)).findFirst().orElseThrow();
         get(stores.get(leader).submit(vhost("v")));
         stop(joining);
-        FileTree.delete(folder.resolve(joining));
+        FileTree.delete(directory.resolve(joining));
         leaveAChangePending(stores.get(leader).raft());
 
         get(start(joining));
@@ -42,7 +42,7 @@ class StuckLeaderTest extends MetadataStores {
                         raft.self(),
                         raft.division().getGroup().getGroupId(),
                         1,
-                        raft.voters()));
+                        raft.initialVoters()));
     }
 
     private static Object field(Object of, String name) throws ReflectiveOperationException {

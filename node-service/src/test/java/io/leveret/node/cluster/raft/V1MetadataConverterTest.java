@@ -23,15 +23,15 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class V1MetadataConverterTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path group;
 
     @BeforeEach
     void unpack() throws IOException {
-        StoredNode.unpack("format-1-mirrored-metadata.zip", folder.resolve("old"));
-        group = settings("old").group(0);
-        Files.move(MetadataDirectory.groups(settings("old").folder()).get(0), group);
+        StoredNode.unpack("format-1-mirrored-metadata.zip", directory.resolve("old"));
+        group = settings("old").groupDirectory(0);
+        Files.move(MetadataDirectory.listGroups(settings("old").folder()).get(0), group);
     }
 
     private MetadataSettings settings(String data) {
@@ -40,7 +40,7 @@ class V1MetadataConverterTest {
                 node,
                 List.of(new MetadataSettings.Voter(node, "127.0.0.1", 1)),
                 "127.0.0.1",
-                MetadataDirectory.in(folder.resolve(data)),
+                MetadataDirectory.resolve(directory.resolve(data)),
                 data,
                 Duration.ofSeconds(1));
     }
@@ -57,14 +57,16 @@ class V1MetadataConverterTest {
         assertThat(fromLog.placements().values())
                 .allSatisfy(each -> assertThat(each.replicas())
                         .allMatch(replica -> replica.generation() == each.incarnation()
-                                && replica.generation() < fromLog.lastReplica));
+                                && replica.generation() < fromLog.lastReplicaGeneration));
     }
 
     @Test
     void aLogWithoutASnapshotIsRecognisedUntilItIsConverted() throws IOException {
         FileTree.delete(group.resolve("sm"));
-        assertThat(V1MetadataConverter.isIn(settings("old").folder())).isTrue();
+        assertThat(V1MetadataConverter.containsV1Metadata(settings("old").folder()))
+                .isTrue();
         V1MetadataConverter.convert(settings("old"), settings("new"));
-        assertThat(V1MetadataConverter.isIn(settings("new").folder())).isFalse();
+        assertThat(V1MetadataConverter.containsV1Metadata(settings("new").folder()))
+                .isFalse();
     }
 }

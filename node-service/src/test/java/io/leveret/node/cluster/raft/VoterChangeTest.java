@@ -126,8 +126,8 @@ class VoterChangeTest extends MetadataStores {
     }
 
     private CompletionStage<?> resign(String name) {
-        CompletionStage<?> left = stores.get(name).removal().expect();
-        stores.get(name).removal().resign();
+        CompletionStage<?> left = stores.get(name).voterRemoval().expectRemoval();
+        stores.get(name).voterRemoval().resign();
         return left;
     }
 

@@ -27,17 +27,17 @@ class VoterRemovalTest {
 
     @Test
     void aForgottenNodeSaysSoAlthoughItsGroupHasEndedFirst() {
-        removal.raftEnded(0);
-        removal.excluded(VoterRemoval.FORGOTTEN);
-        removal.raftEnded(VoterRemoval.REASON_NANOS);
+        removal.onRaftStopped(0);
+        removal.onExcluded(VoterRemoval.REMOVED_MESSAGE);
+        removal.onRaftStopped(VoterRemoval.REMOVAL_NOTICE_TIMEOUT_NANOS);
 
-        assertThat(faults).containsExactly(VoterRemoval.FORGOTTEN);
+        assertThat(faults).containsExactly(VoterRemoval.REMOVED_MESSAGE);
     }
 
     @Test
     void withoutAReasonTheNodeStillStops() {
-        removal.raftEnded(0);
-        removal.raftEnded(VoterRemoval.REASON_NANOS);
+        removal.onRaftStopped(0);
+        removal.onRaftStopped(VoterRemoval.REMOVAL_NOTICE_TIMEOUT_NANOS);
 
         assertThat(faults).singleElement().asString().startsWith("Raft has stopped");
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class AutoDeleteTest implements AutoDelete.Host {
     private static final int GRACE_MILLIS = 60_000;
-    private static final int RETURN_MILLIS = (int) TimeUnit.NANOSECONDS.toMillis(AutoDelete.RETURN_NANOS);
+    private static final int RETURN_MILLIS = (int) TimeUnit.NANOSECONDS.toMillis(AutoDelete.RECONNECT_GRACE_NANOS);
 
     private final ManualExecutor loop = new ManualExecutor();
     private final ArrayDeque<LongConsumer> queries = new ArrayDeque<>();
@@ -39,7 +39,7 @@ class AutoDeleteTest implements AutoDelete.Host {
 
     @Test
     void theFirstLeaderAsksNobody() {
-        leader(true).lastConsumerLeft(false);
+        leader(true).onLastConsumerLeft(false);
         assertThat(isDeleted).isTrue();
     }
 
@@ -47,13 +47,13 @@ class AutoDeleteTest implements AutoDelete.Host {
     void afterALostConsumerEveryLiveNodeMustReportThatItHasNone() {
         AutoDelete queue = leader(true);
         queue.onConsumerLost();
-        queue.lastConsumerLeft(false);
-        assertThat(queue.isDeciding()).isTrue();
-        for (long usage : new long[] {UsageSource.UNKNOWN, UsageSource.CONSUMED}) {
+        queue.onLastConsumerLeft(false);
+        assertThat(queue.isDecisionPending()).isTrue();
+        for (long usage : new long[] {UsageSource.UNKNOWN, UsageSource.IN_USE}) {
             queries.remove().accept(usage);
             loop.advanceMillis(RETURN_MILLIS);
             assertThat(isDeleted).isFalse();
-            assertThat(queue.isDeciding()).as("declarations wait").isFalse();
+            assertThat(queue.isDecisionPending()).as("declarations wait").isFalse();
         }
         queries.remove().accept(0);
         assertThat(isDeleted).isTrue();
@@ -61,7 +61,7 @@ class AutoDeleteTest implements AutoDelete.Host {
 
     @Test
     void aConsumerThatArrivesDuringTheQueryKeepsTheQueue() {
-        leader(false).lastConsumerLeft(false);
+        leader(false).onLastConsumerLeft(false);
         hasConsumers = true;
         queries.remove().accept(0);
         assertThat(isDeleted).isFalse();
@@ -70,7 +70,7 @@ class AutoDeleteTest implements AutoDelete.Host {
     @Test
     void aDeclarationCancelsADeletionThatASilentNodeHasPostponed() {
         AutoDelete queue = leader(false);
-        queue.lastConsumerLeft(false);
+        queue.onLastConsumerLeft(false);
         queries.remove().accept(UsageSource.UNKNOWN);
         queue.onDeclared();
         loop.advanceMillis(RETURN_MILLIS);
@@ -81,7 +81,7 @@ class AutoDeleteTest implements AutoDelete.Host {
     @Test
     void aSwitchoverVoidsTheQuery() {
         AutoDelete queue = leader(false);
-        queue.lastConsumerLeft(false);
+        queue.onLastConsumerLeft(false);
         queue.configure(QueueMode.PAUSED);
         queries.remove().accept(0);
         assertThat(isDeleted).isFalse();

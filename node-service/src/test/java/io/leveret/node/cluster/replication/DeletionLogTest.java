@@ -38,7 +38,7 @@ class DeletionLogTest {
         ClusterImage.Applied applied = image.apply(image.index() + 1, command);
         assertThat(applied.outcome().isRefused()).isFalse();
         image = applied.image();
-        log.changed(applied.delta(), image);
+        log.onMetadataChanged(applied.delta(), image);
     }
 
     private void up(NodeName node, long boot) {

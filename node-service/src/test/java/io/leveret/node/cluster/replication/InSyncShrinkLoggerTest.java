@@ -32,7 +32,7 @@ class InSyncShrinkLoggerTest {
                 .contains(" 10000, ")
                 .contains("'q9'")
                 .endsWith(" and others");
-        assertThat(lines.get(0)).doesNotContain("'q" + InSyncShrinkLogger.NAMES_MAX);
+        assertThat(lines.get(0)).doesNotContain("'q" + InSyncShrinkLogger.MAX_NAMES);
 
         add("b", "one");
         executor.advanceMillis(1_000);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class QueuePolicyTest {
-    private static final ReplicationSettings SETTINGS = ReplicationSettings.standard();
+    private static final ReplicationSettings SETTINGS = ReplicationSettings.defaults();
     private static final Map<String, Object> ALL = Map.of(
             "expires",
             7_000,
@@ -72,7 +72,7 @@ class QueuePolicyTest {
         assertThat(List.of(1, 2, 3, 5))
                 .extracting(nodes -> QueuePolicy.of(queue, policy, SETTINGS, nodes)
                         .replication()
-                        .inSyncMin())
+                        .minInSync())
                 .containsExactly(1, 2, 2, 2);
     }
 
@@ -87,8 +87,8 @@ class QueuePolicyTest {
                 .queue();
         assertThat(settings.expiresMillis()).isEqualTo(7_000);
         assertThat(settings.messageTtlMillis()).isEqualTo(1_000);
-        assertThat(settings.lengthMax()).isEqualTo(4);
-        assertThat(settings.lengthBytesMax()).isEqualTo(10);
+        assertThat(settings.maxLength()).isEqualTo(4);
+        assertThat(settings.maxLengthBytes()).isEqualTo(10);
     }
 
     @Test
@@ -114,7 +114,7 @@ class QueuePolicyTest {
     void aPolicyCannotSetPrioritiesAndTheSingleActiveConsumer() {
         QueueSettings settings = of(Map.of(), Map.of("max-priority", 5, "single-active-consumer", true), null)
                 .queue();
-        assertThat(settings.priorityMax()).isZero();
+        assertThat(settings.maxPriority()).isZero();
         assertThat(settings.isSingleActive()).isFalse();
     }
 }

@@ -35,7 +35,7 @@ class ReplicaDiskTest {
     private static final long STREAM = 5;
     private static final ReplicaLoop.Listener NOT_WAITING = new ReplicaLoop.Listener() {
         @Override
-        public boolean durable(long position) {
+        public boolean onDurable(long position) {
             return false;
         }
 
@@ -46,13 +46,13 @@ class ReplicaDiskTest {
     };
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final ManualExecutor executor = new ManualExecutor();
     private final RecordedFaults faults = new RecordedFaults();
 
     private FileJournal open() throws IOException {
-        return FileJournal.open(folder, JournalSettings.small(), new SystemClock(), faults);
+        return FileJournal.open(directory, JournalSettings.small(), new SystemClock(), faults);
     }
 
     private ReplicaDisk disk(FileJournal journal, ReplicaState state) {
@@ -68,7 +68,7 @@ class ReplicaDiskTest {
             }
 
             @Override
-            public void released(LiveMessage entry) {}
+            public void onReleased(LiveMessage entry) {}
 
             @Override
             public void send(int node, ReplicaMessage message) {}
@@ -84,11 +84,11 @@ class ReplicaDiskTest {
             ReplicaDisk disk = disk(journal, state);
             ReplicaOutput output = appendingTo(disk);
             executor.inside(() -> {
-                disk.begin();
+                disk.startStream();
                 ReplicaRecord.Event settle = new ReplicaRecord.Queued(
                         new MessageId(1, 2), new QueueEvent.Settled(IdRangeSet.of(settled), QueueEvent.Reason.ACKED));
                 state.apply(settle);
-                state.journal(settle, MessageId.ZERO, output);
+                state.writeToJournal(settle, MessageId.ZERO, output);
                 MessageCopy copy = new MessageCopy(
                         settled,
                         new Message("x", "q", new byte[2], new byte[3], true),
@@ -97,10 +97,10 @@ class ReplicaDiskTest {
                         0,
                         LiveMessage.NEVER);
                 assertThat(state.backfill(copy)).isTrue();
-                state.journal(new ReplicaRecord.Backfilled(copy), state.end(), output);
+                state.writeToJournal(new ReplicaRecord.Backfilled(copy), state.end(), output);
                 MessageId point = new MessageId(1, 1);
                 state.truncate(point, entry -> {});
-                state.journal(new ReplicaRecord.Truncated(point), state.end(), output);
+                state.writeToJournal(new ReplicaRecord.Truncated(point), state.end(), output);
             });
             executor.runAll();
             assertThat(state.queue().live().get(settled).position()).isNotEqualTo(LiveMessage.NO_POSITION);
@@ -109,7 +109,7 @@ class ReplicaDiskTest {
         try (FileJournal journal = open()) {
             journal.recover(recovery);
             var found = recovery.finish();
-            assertThat(recovery.damaged()).isEmpty();
+            assertThat(recovery.corruptStreams()).isEmpty();
             LiveMessage live = found.get(STREAM).queue().live().get(settled);
             assertThat(live.position())
                     .isEqualTo(state.queue().live().get(settled).position());
@@ -121,7 +121,7 @@ class ReplicaDiskTest {
     }
 
     @Test
-    void onlyTheReplicaWithALostMessageIsDamaged() {
+    void onlyTheReplicaWithALostMessageIsCorrupt() {
         ReplicaState losing = new ReplicaState(true);
         losing.apply(new ReplicaRecord.Queued(
                 new MessageId(3, 1),
@@ -131,10 +131,10 @@ class ReplicaDiskTest {
             byte[] state = Seams.checkpoint(stream == 2 ? losing : new ReplicaState(true));
             byte[] content =
                     ByteBuffer.allocate(8 + state.length).putLong(1).put(state).array();
-            recovery.checkpoint(stream, new CheckpointBytes(content, 10));
+            recovery.onCheckpoint(stream, new CheckpointBytes(content, 10));
         }
         assertThat(recovery.finish()).containsOnlyKeys(1L, 2L, 3L);
-        assertThat(recovery.damaged()).containsOnlyKeys(2L);
+        assertThat(recovery.corruptStreams()).containsOnlyKeys(2L);
     }
 
     /** A request of the journal for all live messages. It records the answer. */
@@ -158,7 +158,7 @@ class ReplicaDiskTest {
         }
 
         @Override
-        public void answer(Supplier<long[]> livePositions, CheckpointWriter content) {
+        public void respond(Supplier<long[]> livePositions, CheckpointWriter content) {
             live = livePositions.get();
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             content.write(
@@ -167,7 +167,7 @@ class ReplicaDiskTest {
         }
 
         @Override
-        public void forget() {
+        public void dropStream() {
             throw new AssertionError("the stream has an owner");
         }
     }
@@ -182,18 +182,18 @@ class ReplicaDiskTest {
             journal.recover(new JournalRecovery());
             ReplicaDisk disk = disk(journal, state);
             executor.inside(() -> {
-                disk.begin();
+                disk.startStream();
                 state.apply(new ReplicaRecord.Queued(id, new QueueEvent.Published(message, null, 0, false)));
-                disk.page(state.queue().live().get(id), message);
-                disk.release(asked);
+                disk.pageOut(state.queue().live().get(id), message);
+                disk.reclaim(asked);
             });
             executor.runAll();
         }
         assertThat(asked.live).as("readable while the node runs").hasSize(1);
         JournalRecovery recovery = new JournalRecovery();
-        recovery.checkpoint(STREAM, new CheckpointBytes(asked.checkpoint, 10));
+        recovery.onCheckpoint(STREAM, new CheckpointBytes(asked.checkpoint, 10));
         assertThat(recovery.finish()).isEmpty();
-        assertThat(recovery.damaged()).isEmpty();
+        assertThat(recovery.corruptStreams()).isEmpty();
         faults.assertNone();
     }
 }

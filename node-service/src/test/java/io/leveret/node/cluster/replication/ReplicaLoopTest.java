@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ReplicaLoopTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final ManualExecutor executor = new ManualExecutor();
     private final RecordedFaults faults = new RecordedFaults();
@@ -26,14 +26,14 @@ class ReplicaLoopTest {
     /** The journal may write a record before the slow event loop adds the replica to those that wait for it. */
     @Test
     void aReplicaThatWaitsForADurableRecordIsNotifiedToo() throws Exception {
-        try (FileJournal journal = FileJournal.open(folder, JournalSettings.small(), new SystemClock(), faults)) {
+        try (FileJournal journal = FileJournal.open(directory, JournalSettings.small(), new SystemClock(), faults)) {
             journal.recover(new JournalRecovery());
             ReplicaLoop loop = new ReplicaLoop(executor, journal, Duration.ZERO);
-            journal.addDurableListener(position -> loop.durable());
+            journal.addDurableListener(position -> loop.onDurable());
             List<Long> told = new ArrayList<>();
             ReplicaLoop.Listener listener = new ReplicaLoop.Listener() {
                 @Override
-                public boolean durable(long position) {
+                public boolean onDurable(long position) {
                     told.add(position);
                     return false;
                 }
@@ -46,9 +46,9 @@ class ReplicaLoopTest {
             long[] appended = new long[1];
             executor.inside(() -> {
                 appended[0] = journal.append(1, 1, 0, ByteBuffer.allocate(8));
-                loop.appended();
+                loop.scheduleCommit();
                 await().until(() -> journal.durablePosition() > appended[0]);
-                loop.await(listener);
+                loop.addWaiter(listener);
             });
             executor.runAll();
             assertThat(told)
@@ -60,12 +60,12 @@ class ReplicaLoopTest {
 
     @Test
     void anIdleReplicaGetsFewTicksUntilItWakes() throws Exception {
-        try (FileJournal journal = FileJournal.open(folder, JournalSettings.small(), new SystemClock(), faults)) {
+        try (FileJournal journal = FileJournal.open(directory, JournalSettings.small(), new SystemClock(), faults)) {
             ReplicaLoop loop = new ReplicaLoop(executor, journal, Duration.ZERO);
             List<Long> ticks = new ArrayList<>();
             ReplicaLoop.Listener listener = new ReplicaLoop.Listener() {
                 @Override
-                public boolean durable(long position) {
+                public boolean onDurable(long position) {
                     return false;
                 }
 

@@ -20,7 +20,7 @@ public final class ReplicaProbe {
     private ReplicaProbe() {}
 
     public static ReplicaSet replicas(ClusterImage image, QueuePlacement placement) {
-        return new ReplicaSetFactory(image).of(placement);
+        return new ReplicaSetFactory(image).create(placement);
     }
 
     public static QueueMode mode(VhostReplicationState.Role role) {
@@ -39,7 +39,7 @@ public final class ReplicaProbe {
      */
     public static void keepReading(LocalReplica replica, BooleanSupplier goesOn, AtomicLong found) {
         LiveMessages live = replica.state().queue().live();
-        IdRangeSet ids = live.runs(MessageId.ZERO, replica.state().end());
+        IdRangeSet ids = live.ids(MessageId.ZERO, replica.state().end());
         MessageId oldest = new MessageId(ids.epoch(0), ids.firstIndex(0));
         keepReading(replica, oldest, goesOn, found);
     }

@@ -43,17 +43,17 @@ public final class SharedJournal implements ReclaimHandler {
         loops.clear();
         JournalRecovery recovery = files.start(JournalRecovery::new);
         Map<Long, ReplicaState> found = recovery.finish();
-        if (!recovery.damaged().isEmpty()) {
-            throw new IllegalStateException("a crash alone damages nothing: " + recovery.damaged());
+        if (!recovery.corruptStreams().isEmpty()) {
+            throw new IllegalStateException("a crash alone damages nothing: " + recovery.corruptStreams());
         }
         files.journal()
-                .addDurableListener(position -> List.copyOf(loops.values()).forEach(ReplicaLoop::durable));
+                .addDurableListener(position -> List.copyOf(loops.values()).forEach(ReplicaLoop::onDurable));
         return found;
     }
 
     /** All queues of the process have their replicas. From now on the journal releases old files. */
     public void serve() {
-        files.journal().setReleaseOwner(this);
+        files.journal().setReclaimHandler(this);
     }
 
     /** Opens a replica, on its queue's executor. @param isRecovered whether the journal had it */
@@ -64,7 +64,7 @@ public final class SharedJournal implements ReclaimHandler {
         Stream opened = new Stream(loop, stream, incarnation, state);
         open.put(stream, opened);
         if (!isRecovered) {
-            opened.disk.begin();
+            opened.disk.startStream();
         }
         return opened;
     }
@@ -81,28 +81,28 @@ public final class SharedJournal implements ReclaimHandler {
     }
 
     @Override
-    public void release(ReclaimRequest release) {
-        Stream owner = open.get(release.stream());
+    public void onReclaimRequest(ReclaimRequest reclaimRequest) {
+        Stream owner = open.get(reclaimRequest.stream());
         if (owner == null) {
-            release.forget();
+            reclaimRequest.dropStream();
             return;
         }
         owner.loop.executor().execute(() -> {
-            if (open.get(release.stream()) == owner) {
-                owner.disk.release(release);
+            if (open.get(reclaimRequest.stream()) == owner) {
+                owner.disk.reclaim(reclaimRequest);
             } else {
-                release.forget();
+                reclaimRequest.dropStream();
             }
         });
     }
 
     @Override
-    public void moved(long stream, long[] from, long[] to, Runnable done) {
+    public void onRecordsMoved(long stream, long[] from, long[] to, Runnable done) {
         Stream owner = open.get(stream);
         if (owner == null) {
             done.run();
         } else {
-            owner.loop.executor().execute(() -> owner.disk.moved(from, to, done));
+            owner.loop.executor().execute(() -> owner.disk.onRecordsMoved(from, to, done));
         }
     }
 
@@ -115,14 +115,14 @@ public final class SharedJournal implements ReclaimHandler {
         private Stream(ReplicaLoop loop, long number, long incarnation, ReplicaState state) {
             this.loop = loop;
             this.state = state;
-            disk = new ReplicaDisk(files.journal(), loop, this, state, number, incarnation, damaged -> {
-                throw new IllegalStateException(damaged + " of stream " + number + " is unreadable");
+            disk = new ReplicaDisk(files.journal(), loop, this, state, number, incarnation, corrupt -> {
+                throw new IllegalStateException(corrupt + " of stream " + number + " is unreadable");
             });
         }
 
         @Override
-        public boolean durable(long position) {
-            return disk.durable(position);
+        public boolean onDurable(long position) {
+            return disk.onDurable(position);
         }
 
         @Override
@@ -135,11 +135,11 @@ public final class SharedJournal implements ReclaimHandler {
         }
 
         public void released(LiveMessage entry) {
-            disk.released(entry);
+            disk.onReleased(entry);
         }
 
-        public void read(List<BodyReader.Request> requests, BodyReader.BodyCallback completion) {
-            disk.read(requests, completion);
+        public void read(List<BodyReader.Request> requests, BodyReader.BodyCallback bodyCallback) {
+            disk.read(requests, bodyCallback);
         }
 
         /** Reads messages for another replica. The answer comes later. */
@@ -154,7 +154,7 @@ public final class SharedJournal implements ReclaimHandler {
             for (LiveMessage each : held) {
                 Message message = each.message();
                 if (message != null && each.position() == LiveMessage.NO_POSITION) {
-                    disk.page(each, message);
+                    disk.pageOut(each, message);
                 } else if (disk.isOnDisk(each.position())) {
                     state.queue().live().detach(each.id());
                 }

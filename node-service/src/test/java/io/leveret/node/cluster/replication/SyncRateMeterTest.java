@@ -10,12 +10,12 @@ class SyncRateMeterTest {
     void isTheRateBetweenTwoMeasurements() {
         SyncRateMeter pace = new SyncRateMeter();
         long start = -5;
-        assertThat(pace.look(start, 10_000)).isZero();
-        assertThat(pace.look(start + TimeUnit.SECONDS.toNanos(2), 4_000)).isEqualTo(3_000);
-        assertThat(pace.look(start + TimeUnit.SECONDS.toNanos(2) + 1, 0))
+        assertThat(pace.sample(start, 10_000)).isZero();
+        assertThat(pace.sample(start + TimeUnit.SECONDS.toNanos(2), 4_000)).isEqualTo(3_000);
+        assertThat(pace.sample(start + TimeUnit.SECONDS.toNanos(2) + 1, 0))
                 .as("too soon for a new rate")
                 .isEqualTo(3_000);
-        assertThat(pace.look(start + TimeUnit.SECONDS.toNanos(3), 9_000))
+        assertThat(pace.sample(start + TimeUnit.SECONDS.toNanos(3), 9_000))
                 .as("more messages are missing than before")
                 .isZero();
     }

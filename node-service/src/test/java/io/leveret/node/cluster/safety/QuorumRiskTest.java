@@ -37,8 +37,8 @@ class QuorumRiskTest {
                     voters.get(i), 1, new UUID(1, i), isWitness ? NodeRole.WITNESS : NodeRole.BROKER, Set.of());
             image = image.apply(i + 1, up).image();
         }
-        QuorumRisk risk = QuorumRisk.ofStop(voters.get(0), voters, image, Connectivity.COMPLETE);
-        assertThat(risk == null ? "none" : risk.isLasting() ? "lasting" : "passing")
+        QuorumRisk risk = QuorumRisk.ofStop(voters.get(0), voters, image, Connectivity.FULLY_CONNECTED);
+        assertThat(risk == null ? "none" : risk.isPermanent() ? "lasting" : "passing")
                 .isEqualTo(expected);
     }
 }

@@ -39,13 +39,13 @@ class DefinitionFilesTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ControlFixture node;
 
     @BeforeAll
     static void start() throws Exception {
-        node = new ControlFixture(folder);
+        node = new ControlFixture(directory);
     }
 
     @AfterAll
@@ -61,13 +61,13 @@ class DefinitionFilesTest {
         image().globalParameters()
                 .keySet()
                 .forEach(each -> changes.add(new DefinitionChange.DeleteGlobalParameter(each)));
-        changes.forEach(
-                each -> node.scope().store().submit(each).toCompletableFuture().join());
+        changes.forEach(each ->
+                node.context().store().submit(each).toCompletableFuture().join());
         expect(201, node.ask("PUT", "/vhosts/%2F", "{}"));
     }
 
     private static DefinitionsImage image() {
-        return node.scope().store().image();
+        return node.context().store().image();
     }
 
     /** @param source the name of a file, or its text */
@@ -285,11 +285,11 @@ class DefinitionFilesTest {
         assertThatThrownBy(() -> StartupDefinitions.read(files))
                 .hasMessageContaining("a directory without *.json files");
         Files.writeString(files.resolve("a.json"), "{'queues': [{'vhost': 'shop', 'name': 'early'}]}");
-        assertThatThrownBy(() -> StartupDefinitions.read(files).load(node.scope()))
+        assertThatThrownBy(() -> StartupDefinitions.read(files).load(node.context()))
                 .hasMessageContaining("a.json queues[0]");
         Files.copy(FILES.resolve("06-byte-order-mark.json"), files.resolve("b.json"));
         Files.writeString(files.resolve("c.json"), "{'users': [{'name': 'shop', 'password': 'last'}]}");
-        StartupDefinitions.read(files).load(node.scope());
+        StartupDefinitions.read(files).load(node.context());
         assertThat(image().queues(new VhostName("shop"))).containsOnlyKeys("early", "bestellungen.größe-l");
         assertThat(logIn("shop", "last")).isEqualTo(200);
     }

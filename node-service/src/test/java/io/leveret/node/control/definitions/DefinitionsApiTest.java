@@ -14,13 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** Export and import of definitions over the control API. */
 class DefinitionsApiTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ControlFixture node;
 
     @BeforeAll
     static void start() throws Exception {
-        node = new ControlFixture(folder);
+        node = new ControlFixture(directory);
     }
 
     @AfterAll

@@ -29,13 +29,13 @@ class PolicyReviewTest {
     private static final String QUORUM = "{'vhost':'v','name':'quorum','durable':true,'type':'quorum'}";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ControlFixture node;
 
     @BeforeAll
     static void start() throws Exception {
-        node = new ControlFixture(folder);
+        node = new ControlFixture(directory);
     }
 
     @AfterAll
@@ -91,7 +91,7 @@ class PolicyReviewTest {
 
     private static Collection<String> observed(String file, String queues) {
         JsonNode json = JSON.readTree(file.replace('\'', '"'));
-        return DefinitionsImport.plan(node.scope(), DefinitionsFile.of(json), null)
+        return DefinitionsImport.plan(node.context(), DefinitionsFile.of(json), null)
                 .policyDifferences(JSON.readTree(queues.replace('\'', '"')))
                 .values();
     }

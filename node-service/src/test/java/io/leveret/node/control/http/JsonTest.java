@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JsonTest {
     @Test
     void binaryArgumentsAreTextWhereTheyCanBe() {
-        assertThat(new String(Json.bytes(List.of("ä".getBytes(UTF_8), new byte[] {-1, -2})), UTF_8))
+        assertThat(new String(Json.toBytes(List.of("ä".getBytes(UTF_8), new byte[] {-1, -2})), UTF_8))
                 .isEqualTo("[\"ä\",\"Not UTF-8, base64 is: //4=\"]");
     }
 

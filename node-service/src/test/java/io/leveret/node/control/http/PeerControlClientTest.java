@@ -60,7 +60,7 @@ class PeerControlClientTest {
                     .join();
             return catchThrowableOfType(
                     ControlApiException.class,
-                    () -> Await.result(peers.ask(store.cluster(), PEER, "GET", "/node", new byte[0])));
+                    () -> Await.result(peers.request(store.cluster(), PEER, "GET", "/node", new byte[0])));
         } finally {
             store.close();
         }

@@ -15,16 +15,16 @@ class PortStatusDebouncerTest {
         for (String each : reasons) {
             UnreachablePorts fault =
                     new UnreachablePorts("a", "b", "host", List.of(new UnreachablePorts.Port("Raft", 25681)), each);
-            changes.seen(List.of("b", "c"), each.isEmpty() ? List.of() : List.of(fault));
+            changes.onCheckResult(List.of("b", "c"), each.isEmpty() ? List.of() : List.of(fault));
         }
     }
 
     @Test
     void aLastingFaultAndItsEndAreLoggedOnceAndAPassingOneNever() {
         see("", "", "starting", "", "");
-        assertThat(changes.isAllWell()).isTrue();
+        assertThat(changes.isHealthy()).isTrue();
         see("refused", "refused", "refused", "late", "refused", "refused", "expired", "expired", "");
-        assertThat(changes.isAllWell()).isFalse();
+        assertThat(changes.isHealthy()).isFalse();
         see("", "");
         assertThat(log)
                 .containsExactly(
@@ -36,7 +36,7 @@ class PortStatusDebouncerTest {
     @Test
     void aNodeThatHasLeftIsForgotten() {
         see("refused", "refused");
-        changes.seen(List.of("c"), List.of());
-        assertThat(changes.isAllWell()).isTrue();
+        changes.onCheckResult(List.of("c"), List.of());
+        assertThat(changes.isHealthy()).isTrue();
     }
 }

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class BrokenQueueApiTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void aBrokenQueueIsShownAsDownWithTheReason() throws Exception {
         ErrorLines.expect("is out of service on this node");
-        try (ControlFixture node = new ControlFixture(folder)) {
+        try (ControlFixture node = new ControlFixture(directory)) {
             expect(201, node.ask("PUT", "/queues/%2F/good", "{\"durable\":true}"));
             expect(201, node.ask("PUT", "/queues/%2F/bad", "{\"durable\":true}"));
 

@@ -33,7 +33,7 @@ class DiagnosticsTest {
     private static MemberAddress address;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NodeServer node;
 
@@ -56,7 +56,7 @@ class DiagnosticsTest {
                 "LEVERET_METRICS_PORT",
                 "none",
                 "LEVERET_DATA",
-                folder.toString())));
+                directory.toString())));
         node.boot();
     }
 

@@ -19,12 +19,14 @@ class LimitsTest {
             {"mine", Map.of(), List.of("the limits of a vhost are the parameter 'limits', so 'mine' has no effect")},
         };
         for (Object[] row : rows) {
-            assertThat(Limits.faults((String) row[0], row[1])).as("%s", row[1]).isEqualTo(row[2]);
+            assertThat(Limits.validate((String) row[0], row[1]))
+                    .as("%s", row[1])
+                    .isEqualTo(row[2]);
         }
     }
 
     @Test
     void aVeryHighLimitIsNotShownAsZero() {
-        assertThat(Limits.shown(Map.of("max-queues", 1L << 40))).isEqualTo(Map.of("max-queues", Integer.MAX_VALUE));
+        assertThat(Limits.toView(Map.of("max-queues", 1L << 40))).isEqualTo(Map.of("max-queues", Integer.MAX_VALUE));
     }
 }

@@ -40,7 +40,7 @@ class MessageActionsTest {
     private static final String MOVE = "{'action':'move','destination':'to'}";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ControlFixture node;
     private static Connection connection;
@@ -48,7 +48,7 @@ class MessageActionsTest {
 
     @BeforeAll
     static void startNode() throws Exception {
-        node = new ControlFixture(folder);
+        node = new ControlFixture(directory);
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort);

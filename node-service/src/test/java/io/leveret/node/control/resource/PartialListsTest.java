@@ -32,13 +32,13 @@ class PartialListsTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ControlFixture node;
 
     @BeforeAll
     static void start() throws Exception {
-        node = new ControlFixture(folder);
+        node = new ControlFixture(directory);
         expect(
                 201,
                 node.ask(

@@ -19,13 +19,13 @@ class PolicyPreviewTest {
             List.of("limited", "expiring", "blocked", "weakened", "dead_letters_lost", "alternates_lost");
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ControlFixture node;
 
     @BeforeAll
     static void start() throws Exception {
-        node = new ControlFixture(folder);
+        node = new ControlFixture(directory);
     }
 
     @AfterAll

@@ -11,14 +11,14 @@ class RouteAuditorTest {
 
     @Test
     void everyRouteThatMayChangeSomethingHasALine() {
-        assertThat(AuditedRoute.all().keySet())
+        assertThat(AuditedRoute.loadAll().keySet())
                 .containsExactlyInAnyOrderElementsOf(
                         routes.stream().filter(each -> !each.startsWith("GET ")).toList());
     }
 
     @Test
     void everyStateCanBeRead() {
-        assertThat(AuditedRoute.all().values())
+        assertThat(AuditedRoute.loadAll().values())
                 .filteredOn(each -> !each.state().isEmpty() && !each.state().equals(AuditedRoute.BODY))
                 .isNotEmpty()
                 .allSatisfy(each -> assertThat(routes).contains("GET " + each.state()));

@@ -25,14 +25,14 @@ class ToolFieldsTest {
             "?lengths_age=60&lengths_incr=5&msg_rates_age=60&msg_rates_incr=5&data_rates_age=60&data_rates_incr=5";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ControlFixture node;
     private static Connection connection;
 
     @BeforeAll
     static void start() throws Exception {
-        node = new ControlFixture(folder);
+        node = new ControlFixture(directory);
         ConnectionFactory clients = new ConnectionFactory();
         clients.setPort(node.amqpPort);
         connection = clients.newConnection();

@@ -32,8 +32,8 @@ class UnusableDefinitionsTest {
     private final LoggedLines log = new LoggedLines();
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        node = new ControlFixture(folder);
+    static void start(@TempDir Path directory) throws Exception {
+        node = new ControlFixture(directory);
     }
 
     @AfterAll
@@ -47,7 +47,7 @@ class UnusableDefinitionsTest {
     }
 
     private static void store(DefinitionChange change) {
-        assertThat(node.scope()
+        assertThat(node.context()
                         .store()
                         .submit(change)
                         .toCompletableFuture()
@@ -116,7 +116,7 @@ class UnusableDefinitionsTest {
 
         awaitText("/federation-links", "\"error\"", "federation-upstream-pattern of policy 'fed'");
         log.await("the federation of exchange 'fed' in vhost '/' cannot run");
-        await().until(() -> node.scope().bridges().here().stream()
+        await().until(() -> node.context().bridges().localBridges().stream()
                 .noneMatch(each -> each.task().startsWith("fed")));
         expect(200, "federation: fed ->", node.get("/queues/up"));
 

@@ -150,7 +150,7 @@ class VanishingObjectsTest extends WholeNodesTest {
 
     @Test
     void messagesThatAreDiscardedDuringTheirRestoreAreNotFound() throws Exception {
-        SetAsideStore.StoredMessage kept =
+        SetAsideStore.StoredMessage storedMessage =
                 new SetAsideStore.StoredMessage(new Message("", "q", new byte[2], new byte[1], true), Long.MAX_VALUE);
         for (int i = 0; i < ROUNDS; i++) {
             String id = "a" + i;
@@ -160,7 +160,7 @@ class VanishingObjectsTest extends WholeNodesTest {
                             id,
                             null,
                             "a test",
-                            List.of(List.of(kept), List.<SetAsideStore.StoredMessage>of())
+                            List.of(List.of(storedMessage), List.<SetAsideStore.StoredMessage>of())
                                     .iterator()::next);
             // The first page over and over, so the restore never finishes.
             String step = "{\"vhost\":\"/\",\"name\":\"to\",\"next\":{\"messages\":0,\"offset\":0}}";

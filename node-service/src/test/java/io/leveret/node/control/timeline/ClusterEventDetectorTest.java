@@ -111,7 +111,7 @@ class ClusterEventDetectorTest {
             apply(new ClusterCommand.Move(
                     List.of(new ClusterCommand.Move.Step(queue.incarnation(), C, queue.epoch(), queue.version()))));
             now += 1_000;
-            nodes.forEach(node -> reported.addAll(node.ended(image, now)));
+            nodes.forEach(node -> reported.addAll(node.drainFinishedBursts(image, now)));
         }
         pause();
 
@@ -147,26 +147,26 @@ class ClusterEventDetectorTest {
         }
         queues.put(QueueName.of("z", "q"), QueueSet.Effect.UNCLEAN);
 
-        List<QueueSet> sets = QueueSets.of(queues);
+        List<QueueSet> sets = QueueSets.summarise(queues);
 
-        assertThat(sets).hasSize(QueueSets.SETS_MAX + 1).startsWith(new QueueSet("unclean", "z", 1, List.of("q")));
+        assertThat(sets).hasSize(QueueSets.MAX_SETS + 1).startsWith(new QueueSet("unclean", "z", 1, List.of("q")));
         assertThat(sets.stream().mapToInt(QueueSet::count).sum()).isEqualTo(1_001);
     }
 
     private void apply(ClusterCommand command) {
         ClusterImage.Applied applied = image.apply(image.index() + 1, command);
         assertThat(applied.outcome().isRefused()).as("%s", applied.outcome()).isFalse();
-        if (ClusterEventDetector.mayMatter(applied.delta())) {
-            ClusterEventDetector.AppliedCommand step =
+        if (ClusterEventDetector.isRelevant(applied.delta())) {
+            ClusterEventDetector.AppliedCommand appliedCommand =
                     new ClusterEventDetector.AppliedCommand(applied.delta(), image, applied.image(), now);
-            nodes.forEach(node -> reported.addAll(node.of(step, now)));
+            nodes.forEach(node -> reported.addAll(node.onCommand(appliedCommand, now)));
         }
         image = applied.image();
     }
 
     private void pause() {
         now += ClusterEventDetector.QUIET_MILLIS;
-        nodes.forEach(node -> reported.addAll(node.ended(image, now)));
+        nodes.forEach(node -> reported.addAll(node.drainFinishedBursts(image, now)));
     }
 
     private void up(NodeName node, long boot) {

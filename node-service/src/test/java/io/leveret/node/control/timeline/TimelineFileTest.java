@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TimelineFileTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final TimelineLog log = new TimelineLog();
 
@@ -66,14 +66,14 @@ class TimelineFileTest {
         for (int i = 0; i < 150; i++) {
             log.add(Entries.of("e" + i, i, TimelineEntry.SETTINGS, "x".repeat(100_000)));
             file.save();
-            assertThat(Files.size(path())).isLessThan(TimelineFile.BYTES_MAX + 101_000L);
+            assertThat(Files.size(path())).isLessThan(TimelineFile.MAX_BYTES + 101_000L);
         }
 
         assertThat(stored()).isEqualTo(log.newestFirst());
     }
 
     private Path path() {
-        return folder.resolve("timeline");
+        return directory.resolve("timeline");
     }
 
     private List<TimelineEntry> stored() {

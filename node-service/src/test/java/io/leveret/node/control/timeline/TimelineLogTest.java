@@ -16,7 +16,7 @@ class TimelineLogTest {
     void logsAgreeInWhateverOrderTheEntriesAndTheirVersionsCome() {
         Random random = new Random(1);
         List<TimelineEntry> entries = new ArrayList<>();
-        for (int i = 0; i < 2 * TimelineLog.ENTRIES_MAX; i++) {
+        for (int i = 0; i < 2 * TimelineLog.MAX_ENTRIES; i++) {
             entries.add(Entries.of("e" + i, 10L * i + random.nextInt(5)));
             entries.add(Entries.of("e" + i, 10L * i + random.nextInt(5)));
         }
@@ -28,7 +28,7 @@ class TimelineLogTest {
         log.newestFirst().forEach(other::add);
         other.newestFirst().forEach(log::add);
 
-        assertThat(other.newestFirst()).hasSize(TimelineLog.ENTRIES_MAX).isEqualTo(log.newestFirst());
+        assertThat(other.newestFirst()).hasSize(TimelineLog.MAX_ENTRIES).isEqualTo(log.newestFirst());
     }
 
     @Test
@@ -56,10 +56,10 @@ class TimelineLogTest {
     @Test
     void aReaderGetsAnOldEntryThatArrivesLateAndNothingTwice() {
         log.add(Entries.of("new", 9));
-        long last = log.after(0).last();
+        long last = log.readAfter(0).last();
         log.add(Entries.of("new", 9));
         log.add(Entries.of("old", 1));
 
-        assertThat(log.after(last).entries()).extracting(TimelineEntry::id).containsExactly("old");
+        assertThat(log.readAfter(last).entries()).extracting(TimelineEntry::id).containsExactly("old");
     }
 }

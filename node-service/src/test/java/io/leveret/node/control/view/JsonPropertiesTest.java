@@ -28,10 +28,10 @@ class JsonPropertiesTest {
 
     @Test
     void propertiesKeepTheirValues() {
-        assertThat(JsonProperties.of(bytes("{\"type\":\"t\",\"headers\":{\"a\":1},\"app_id\":null}")))
+        assertThat(JsonProperties.toMap(bytes("{\"type\":\"t\",\"headers\":{\"a\":1},\"app_id\":null}")))
                 .containsEntry("type", "t")
                 .containsKey("headers")
                 .doesNotContainKey("app_id");
-        assertThat(JsonProperties.of(bytes("{\"headers\":[]}"))).isNotNull();
+        assertThat(JsonProperties.toMap(bytes("{\"headers\":[]}"))).isNotNull();
     }
 }

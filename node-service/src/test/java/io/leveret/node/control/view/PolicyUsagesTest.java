@@ -26,10 +26,10 @@ class PolicyUsagesTest {
                 .toList();
         PolicyUsages usages =
                 new PolicyUsages(Map.of("a", policy("a", 0), "b", policy("b", 0), "c", policy("c", 1)), queues);
-        assertThat(usages.of(policy("a", 0)))
+        assertThat(usages.usageOf(policy("a", 0)))
                 .isEqualTo(new PolicyUsage("/", "a", 4, 3, List.of(new PolicyTie("b", 0, 3, "a"))));
-        assertThat(usages.of(policy("b", 0)))
+        assertThat(usages.usageOf(policy("b", 0)))
                 .isEqualTo(new PolicyUsage("/", "b", 4, 1, List.of(new PolicyTie("a", 0, 3, "a"))));
-        assertThat(usages.of(policy("c", 1))).isEqualTo(new PolicyUsage("/", "c", 1, 1, List.of()));
+        assertThat(usages.usageOf(policy("c", 1))).isEqualTo(new PolicyUsage("/", "c", 1, 1, List.of()));
     }
 }

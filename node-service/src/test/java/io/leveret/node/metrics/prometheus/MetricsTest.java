@@ -61,7 +61,7 @@ class MetricsTest {
     private static int port;
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
+    static void start(@TempDir Path directory) {
         List<Integer> ports = FreePorts.choose(6);
         port = ports.get(5);
         CLIENTS.setPort(ports.get(4));
@@ -75,14 +75,14 @@ class MetricsTest {
                 "LEVERET_METRICS_PORT",
                 String.valueOf(port),
                 "LEVERET_DATA",
-                folder.toString()));
+                directory.toString()));
         node = new NodeProcess(config, FAULTS, "1", null, isReady -> {});
         server = serve(config.metrics());
         node.startBroker();
     }
 
     private static MetricsServer serve(List<MetricsEndpoint> endpoints) {
-        return new MetricsServer(endpoints, node::metrics, node::messagesSetAside);
+        return new MetricsServer(endpoints, node::metrics, node::setAsideMessageCount);
     }
 
     @AfterAll
@@ -166,7 +166,7 @@ class MetricsTest {
     }
 
     private static void change(DefinitionChange change) {
-        assertThat(node.scope()
+        assertThat(node.context()
                         .store()
                         .submit(change, "")
                         .toCompletableFuture()
@@ -301,14 +301,14 @@ class MetricsTest {
 
     @Test
     void messagesCountForAsLongAsTheyAreSetAside() throws Exception {
-        SetAsideStore folder = node.setAside();
-        var kept =
+        SetAsideStore directory = node.setAside();
+        var storedMessage =
                 new SetAsideStore.StoredMessage(new Message("", "q", new byte[2], new byte[1], true), Long.MAX_VALUE);
-        var pages = List.of(List.of(kept, kept), List.<SetAsideStore.StoredMessage>of())
+        var pages = List.of(List.of(storedMessage, storedMessage), List.<SetAsideStore.StoredMessage>of())
                 .iterator();
-        var added = folder.add("abc", null, "a test", pages::next);
+        var added = directory.add("abc", null, "a test", pages::next);
         await().until(() -> get("/metrics").contains("\nleveret_messages_set_aside 2"));
-        folder.delete(added);
+        directory.delete(added);
         await().until(() -> get("/metrics").contains("\nleveret_messages_set_aside 0"));
     }
 
@@ -322,16 +322,16 @@ class MetricsTest {
     }
 
     @Test
-    void rabbitMqConfChoosesPathFormAndTlsWithCertificatesOfClients(@TempDir Path folder) throws Exception {
+    void rabbitMqConfChoosesPathFormAndTlsWithCertificatesOfClients(@TempDir Path directory) throws Exception {
         X509Bundle own = new CertificateBuilder()
                 .subject("CN=localhost")
                 .addSanDnsName("localhost")
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
-        Path certificate = Files.writeString(folder.resolve("certificate.pem"), own.getCertificatePEM());
-        Path key = Files.writeString(folder.resolve("key.pem"), own.getPrivateKeyPEM());
+        Path certificate = Files.writeString(directory.resolve("certificate.pem"), own.getCertificatePEM());
+        Path key = Files.writeString(directory.resolve("key.pem"), own.getPrivateKeyPEM());
         int tlsPort = FreePorts.choose(1).get(0);
-        Files.writeString(folder.resolve("rabbitmq.conf"), """
+        Files.writeString(directory.resolve("rabbitmq.conf"), """
                 prometheus.path = /figures
                 prometheus.return_per_object_metrics = true
                 prometheus.ssl.port = %d
@@ -340,7 +340,8 @@ class MetricsTest {
                 prometheus.ssl.cacertfile = %<s
                 prometheus.ssl.fail_if_no_peer_cert = true
                 """.formatted(tlsPort, key, certificate));
-        RabbitMqSettings settings = RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", folder.toString()), "localhost");
+        RabbitMqSettings settings =
+                RabbitMqSettings.read(Map.of("LEVERET_CONFIG_DIR", directory.toString()), "localhost");
         List<MetricsEndpoint> endpoints = MetricsSettings.read(new EnvironmentSettings(settings.environment()));
         assertThat(endpoints).extracting(MetricsEndpoint::protocol).containsExactly("https/prometheus");
 
@@ -355,11 +356,11 @@ class MetricsTest {
                                         "keyfile",
                                         "" + key),
                                 true)
-                        .context())
+                        .createContext())
                 .build();
         HttpClient stranger = HttpClient.newBuilder()
                 .sslContext(ClientTls.of(Map.of("cacertfile", "" + certificate), true)
-                        .context())
+                        .createContext())
                 .build();
         try (MetricsServer secure = serve(endpoints);
                 Connection connection = CLIENTS.newConnection()) {

@@ -17,7 +17,7 @@ class MetricsWriterTest {
 
         try (LoggedLines log = new LoggedLines()) {
             out.general()
-                    .objects(List.of("1", "none", "-1"), each -> Labels.of("queue", each))
+                    .perObject(List.of("1", "none", "-1"), each -> Labels.of("queue", each))
                     .counter("taken_total", "A counter cannot be negative", Double::parseDouble)
                     .gauge("length", "The length of the name", String::length);
             assertThat(log.has("cannot compute the metric taken_total for {queue=\"none\"}"))

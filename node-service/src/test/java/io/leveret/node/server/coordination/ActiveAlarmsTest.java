@@ -13,40 +13,40 @@ class ActiveAlarmsTest {
 
     @Test
     void publishersAreBlockedUntilTheLastAlarmEnds() {
-        board.change(ONE, ActiveAlarms.MEMORY, true);
+        board.update(ONE, ActiveAlarms.MEMORY, true);
         board.set(TWO, ActiveAlarms.MEMORY);
-        board.change(ONE, ActiveAlarms.MEMORY, false);
-        assertThat(board.reason()).isEqualTo("low on memory");
+        board.update(ONE, ActiveAlarms.MEMORY, false);
+        assertThat(board.blockReason()).isEqualTo("low on memory");
         board.set(TWO, 0);
-        assertThat(board.reason()).isNull();
+        assertThat(board.blockReason()).isNull();
     }
 
     @Test
     void aSuspendedNodeBlocksNoPublisher() {
         board.set(TWO, ActiveAlarms.SUSPENDED);
-        assertThat(board.reason()).isNull();
-        assertThat(board.with(ActiveAlarms.SUSPENDED)).containsExactly(TWO);
-        board.change(TWO, ActiveAlarms.DISK, true);
-        assertThat(board.reason()).isEqualTo("low on disk");
+        assertThat(board.blockReason()).isNull();
+        assertThat(board.nodesWith(ActiveAlarms.SUSPENDED)).containsExactly(TWO);
+        board.update(TWO, ActiveAlarms.DISK, true);
+        assertThat(board.blockReason()).isEqualTo("low on disk");
     }
 
     @Test
     void alarmsOfANodeThatLeftAreForgotten() {
         board.set(TWO, ActiveAlarms.DISK | ActiveAlarms.MEMORY);
-        assertThat(board.reason()).isEqualTo("low on disk & memory");
-        board.change(ONE, ActiveAlarms.DISK, true);
-        board.forget(TWO);
-        assertThat(board.reason()).isEqualTo("low on disk");
-        board.forget(ONE);
-        assertThat(board.reason()).isNull();
+        assertThat(board.blockReason()).isEqualTo("low on disk & memory");
+        board.update(ONE, ActiveAlarms.DISK, true);
+        board.remove(TWO);
+        assertThat(board.blockReason()).isEqualTo("low on disk");
+        board.remove(ONE);
+        assertThat(board.blockReason()).isNull();
     }
 
     @Test
     void clearingOneAlarmOfANodeKeepsItsOther() {
-        board.change(ONE, ActiveAlarms.MEMORY, true);
-        board.change(ONE, ActiveAlarms.DISK, true);
-        board.change(ONE, ActiveAlarms.MEMORY, false);
-        assertThat(board.of(ONE)).isEqualTo(ActiveAlarms.DISK);
-        assertThat(board.reason()).isEqualTo("low on disk");
+        board.update(ONE, ActiveAlarms.MEMORY, true);
+        board.update(ONE, ActiveAlarms.DISK, true);
+        board.update(ONE, ActiveAlarms.MEMORY, false);
+        assertThat(board.alarmsOf(ONE)).isEqualTo(ActiveAlarms.DISK);
+        assertThat(board.blockReason()).isEqualTo("low on disk");
     }
 }

@@ -21,14 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class ConnectionEvictorTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final List<Connection> connections = new ArrayList<>();
     private ControlFixture node;
 
     @BeforeEach
     void start() throws Exception {
-        node = new ControlFixture(folder);
+        node = new ControlFixture(directory);
     }
 
     @AfterEach

@@ -69,12 +69,12 @@ class FailureDetectorTest {
 
     @Test
     void membershipOnlyConfirmsAProcessThatALinkHasProved() {
-        seen.onChange(changes::incrementAndGet);
+        seen.addChangeListener(changes::incrementAndGet);
         seen.listenTo(new Listed());
         listed(7);
         assertThat(seen.seenBoot(B)).isNull();
 
-        own.members(Map.of(B, new InetSocketAddress("127.0.0.1", other.start())));
+        own.setMembers(Map.of(B, new InetSocketAddress("127.0.0.1", other.start())));
         await().until(() -> seen.seenBoot(B) != null);
         assertThat(seen.seenBoot(B)).isEqualTo(7);
         await().until(() -> changes.get() == 1);
@@ -98,9 +98,9 @@ class FailureDetectorTest {
     void aProcessThatHasEndedIsNotSeenHoweverLongMembershipListsIt() {
         seen.listenTo(new Listed());
         listed(7);
-        own.members(Map.of(B, new InetSocketAddress("127.0.0.1", other.start())));
+        own.setMembers(Map.of(B, new InetSocketAddress("127.0.0.1", other.start())));
         PeerLink link = await().until(() -> own.link(B), Objects::nonNull);
-        own.members(
+        own.setMembers(
                 Map.of(B, new InetSocketAddress("127.0.0.1", FreePorts.choose(1).get(0))));
         LinkProbe.breakConnection(link);
         await().until(() -> seen.seenBoot(B) == null);

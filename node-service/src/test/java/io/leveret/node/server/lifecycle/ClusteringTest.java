@@ -57,13 +57,14 @@ class ClusteringTest extends WholeNodesTest {
                         new VhostName("/"), "ha", "^ha", ApplyTo.QUEUES, 0, Map.of("ha-mode", "all"))))
                 .toCompletableFuture()
                 .get();
-        assertThatThrownBy(() -> b.process.member().reset(ResetMode.SAVING)).hasMessageContaining("must be stopped");
+        assertThatThrownBy(() -> b.process.memberControl().reset(ResetMode.SAVING))
+                .hasMessageContaining("must be stopped");
 
         Queue<QueueName> lost = new ConcurrentLinkedQueue<>();
         atOnce(
                 each -> {
                     each.stopBroker();
-                    lost.addAll(each.member().reset(ResetMode.SAVING).deleted());
+                    lost.addAll(each.memberControl().reset(ResetMode.SAVING).deletedQueues());
                 },
                 b,
                 c);
@@ -72,7 +73,7 @@ class ClusteringTest extends WholeNodesTest {
 
         atOnce(
                 each -> {
-                    assertThat(each.member().join(a.address.control(), ResetMode.SAVING))
+                    assertThat(each.memberControl().join(a.address.control(), ResetMode.SAVING))
                             .isPresent();
                     each.startBroker();
                 },
@@ -82,10 +83,10 @@ class ClusteringTest extends WholeNodesTest {
 
         // The founder is not needed any more, either.
         a.process.stopBroker();
-        assertThat(a.process.member().join(b.address.control(), ResetMode.SAVING))
+        assertThat(a.process.memberControl().join(b.address.control(), ResetMode.SAVING))
                 .as("a member already")
                 .isEmpty();
-        a.process.member().reset(ResetMode.SAVING);
+        a.process.memberControl().reset(ResetMode.SAVING);
         c.awaitMembers("b", "c");
         c.expectAll("ha.orders");
     }
@@ -105,7 +106,7 @@ class ClusteringTest extends WholeNodesTest {
             // The handover waits a second for this consumer, which never acks.
             connection.createChannel().basicConsume("orders", false, (tag, delivery) -> {}, tag -> {});
             c.process.stopBroker();
-            reset = threads.submit(() -> c.process.member().reset(ResetMode.SAVING));
+            reset = threads.submit(() -> c.process.memberControl().reset(ResetMode.SAVING));
             log.await("so it hands its leaders over");
             a.store().suspend(true);
             await().until(() -> a.process.state().equals("paused"));
@@ -130,7 +131,7 @@ class ClusteringTest extends WholeNodesTest {
         atOnce(NodeProcess::startBroker, a, b, c);
         a.fill("wiped");
         a.process.stopBroker();
-        a.process.member().reset(ResetMode.FORCED);
+        a.process.memberControl().reset(ResetMode.FORCED);
 
         try (LoggedLines log = new LoggedLines()) {
             a.process.startBroker();
@@ -143,7 +144,7 @@ class ClusteringTest extends WholeNodesTest {
         assertThat(a.store().cluster().placements()).containsOnlyKeys(QueueName.of("/", "own"));
 
         a.process.stopBroker();
-        a.process.member().join(c.address.control(), ResetMode.SAVING);
+        a.process.memberControl().join(c.address.control(), ResetMode.SAVING);
         a.process.startBroker();
         a.expectAll("theirs");
         await().until(() ->
@@ -156,7 +157,8 @@ class ClusteringTest extends WholeNodesTest {
         await().until(() -> !b.store().cluster().isLive(c.address.name()));
         b.store().propose(new ClusterCommand.ForgetNode(c.address.name()));
         b.awaitMembers("a", "b");
-        assertThat(c.process.member().reset(ResetMode.SAVING).deleted()).isEmpty();
+        assertThat(c.process.memberControl().reset(ResetMode.SAVING).deletedQueues())
+                .isEmpty();
     }
 
     @Test
@@ -188,7 +190,7 @@ class ClusteringTest extends WholeNodesTest {
         a.store().suspend(true);
         await().until(() -> a.process.state().equals("paused"));
         a.process.stopBroker();
-        a.process.member().reset(ResetMode.FORCED);
+        a.process.memberControl().reset(ResetMode.FORCED);
         a.process.startBroker();
 
         b.environment.put("LEVERET_INITIAL_MEMBERS", b.address + ",z=nowhere.invalid");
@@ -249,15 +251,15 @@ class ClusteringTest extends WholeNodesTest {
     }
 
     @Test
-    void aCopyOfADataFolderDoesNotTakeThePlaceOfItsNode() throws Exception {
+    void aCopyOfADataDirectoryDoesNotTakeThePlaceOfItsNode() throws Exception {
         Node a = new Node("a", Map.of());
         Node b = new Node("b", Map.of(), a);
         Node c = new Node("c", Map.of(), a);
         atOnce(NodeProcess::startBroker, a, b, c);
         c.fill("orders");
         c.process.stopBroker();
-        Path copy = folder.resolve("copy");
-        FileSystemUtils.copyRecursively(folder.resolve("c"), copy);
+        Path copy = directory.resolve("copy");
+        FileSystemUtils.copyRecursively(directory.resolve("c"), copy);
         c.process.startBroker();
 
         Node clone = new Node("c", Map.of("LEVERET_DATA", copy.toString()));
@@ -296,24 +298,24 @@ class ClusteringTest extends WholeNodesTest {
     void aNodeKeepsAwayFromDataAndClustersOfALaterRelease() throws Exception {
         Node a = new Node("a", Map.of());
         a.process.startBroker();
-        await().until(() -> a.process.member().features().contains("queue_backup"));
+        await().until(() -> a.process.memberControl().requiredFeatures().contains("queue_backup"));
         assertThat(a.ask("GET", "/definitions", "").body()).doesNotContain("queue_backup");
         assertThat(a.ask("PUT", "/global-parameters/leveret-feature:x", "{'value':true}")
                         .statusCode())
                 .isEqualTo(404);
 
         a.store()
-                .submit(FeatureFlags.enabling("time_travel"))
+                .submit(FeatureFlags.changeToEnable("time_travel"))
                 .toCompletableFuture()
                 .get();
         a.process.stopBroker();
         assertThat(fatal).isNotEmpty().allMatch(each -> each.contains("[time_travel] of a later release"));
         fatal.clear();
 
-        byte[] identity = Files.readAllBytes(folder.resolve("a/identity"));
+        byte[] identity = Files.readAllBytes(directory.resolve("a/identity"));
         assertThatThrownBy(a.process::startBroker).hasMessageContainingAll("the data in", "time_travel");
         assertThatThrownBy(a.process::forceBoot).hasMessageContaining("time_travel");
-        assertThat(folder.resolve("a/identity")).hasBinaryContent(identity);
+        assertThat(directory.resolve("a/identity")).hasBinaryContent(identity);
 
         Node b = new Node("b", Map.of(), a);
         Future<?> join = threads.submit(b.process::startBroker);
@@ -329,7 +331,7 @@ class ClusteringTest extends WholeNodesTest {
         for (int seen = 0; seen < 3; seen++) {
             a.process.stopBroker();
             a.process.startBroker();
-            assertThat(folder.resolve("a/delivered"))
+            assertThat(directory.resolve("a/delivered"))
                     .as("a crash must not find it")
                     .doesNotExist();
             try (Connection connection = a.connect()) {
@@ -343,14 +345,16 @@ class ClusteringTest extends WholeNodesTest {
     }
 
     @Test
-    void aNodeThatWaitsForMetadataInPlaceOfItsDamagedOneIsNotTakenForEmpty() throws Exception {
+    void aNodeThatWaitsForMetadataInPlaceOfItsCorruptOneIsNotTakenForEmpty() throws Exception {
         Node a = new Node("a", Map.of());
-        Path note = Files.createDirectories(folder.resolve("a/metadata")).resolve("begun");
+        Path note = Files.createDirectories(directory.resolve("a/metadata")).resolve("begun");
         new AtomicFile(note).write("lost".getBytes(StandardCharsets.UTF_8));
 
-        assertThatThrownBy(() -> a.process.member().reset(ResetMode.SAVING)).hasMessageContaining("keeps its data");
-        assertThatThrownBy(() -> a.process.member().rename(new NodeName("z"))).hasMessageContaining("keeps its data");
-        a.process.member().reset(ResetMode.FORCED);
+        assertThatThrownBy(() -> a.process.memberControl().reset(ResetMode.SAVING))
+                .hasMessageContaining("keeps its data");
+        assertThatThrownBy(() -> a.process.memberControl().rename(new NodeName("z")))
+                .hasMessageContaining("keeps its data");
+        a.process.memberControl().reset(ResetMode.FORCED);
         assertThat(note).doesNotExist();
     }
 

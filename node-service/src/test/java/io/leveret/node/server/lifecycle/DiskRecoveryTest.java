@@ -61,7 +61,7 @@ class DiskRecoveryTest extends WholeNodesTest {
         a.ask("PUT", "/policies/%2F/late", "{'pattern':'^unsynced','definition':{'ha-mode':'all'}}");
         await().until(() -> placement(a, "unsynced").replicas().size() == 3);
         b.process.stopBroker();
-        Path volume = Files.move(b.data(), folder.resolve("volume"));
+        Path volume = Files.move(b.data(), directory.resolve("volume"));
 
         b.process.startBroker();
         await().until(() ->
@@ -97,7 +97,8 @@ class DiskRecoveryTest extends WholeNodesTest {
 
         // Its replica of the queue with manual synchronisation is merged, but not in sync.
         b.process.stopBroker();
-        assertThat(b.process.member().reset(ResetMode.SAVING).deleted()).doesNotContain(QueueName.of("/", "unsynced"));
+        assertThat(b.process.memberControl().reset(ResetMode.SAVING).deletedQueues())
+                .doesNotContain(QueueName.of("/", "unsynced"));
         a.expectAll("unsynced");
     }
 
@@ -180,7 +181,7 @@ class DiskRecoveryTest extends WholeNodesTest {
         Path snapshot = snapshot(a);
         b.fill("ha.new");
         await().until(() -> ProgressFile.read(b.data()).unconfirmed().stream()
-                .anyMatch(each -> each.index() == b.store().applied().index()));
+                .anyMatch(each -> each.index() == b.store().lastApplied().index()));
         a.kill();
         b.kill();
         restore(a, snapshot);
@@ -201,7 +202,7 @@ class DiskRecoveryTest extends WholeNodesTest {
         b.fill("only.b");
         c.fill("only.c");
         b.process.stopBroker();
-        assertThat(b.process.member().reset(ResetMode.SAVING).setAside()).hasSize(1);
+        assertThat(b.process.memberControl().reset(ResetMode.SAVING).setAside()).hasSize(1);
         assertThat(setAside(b)).containsExactly("only.b 200");
 
         // On its own it is no second cluster by accident, so it stays.
@@ -210,7 +211,7 @@ class DiskRecoveryTest extends WholeNodesTest {
         b.process.startBroker();
         b.fill("alone");
         b.process.stopBroker();
-        b.process.member().join(a.address.control(), ResetMode.SAVING);
+        b.process.memberControl().join(a.address.control(), ResetMode.SAVING);
         b.process.startBroker();
         assertThat(setAside(b)).containsExactly("only.b 200", "alone 200");
 
@@ -218,7 +219,7 @@ class DiskRecoveryTest extends WholeNodesTest {
         assertThat(a.ask("DELETE", "/nodes/c?lose=anything", "").statusCode()).isEqualTo(200);
         assertThatThrownBy(c.process::startBroker).hasMessageContaining("has forgotten this node");
         assertThat(c.process.state()).isEqualTo("stopped");
-        c.process.member().join(a.address.control(), ResetMode.SAVING);
+        c.process.memberControl().join(a.address.control(), ResetMode.SAVING);
         c.process.startBroker();
         assertThat(setAside(c)).containsExactlyInAnyOrder("only.c 200", "ha.orders 200");
     }
@@ -236,8 +237,9 @@ class DiskRecoveryTest extends WholeNodesTest {
         assertThat(setAside(a)).containsExactly("null 200");
 
         a.process.stopBroker();
-        assertThat(a.process.member().reset(ResetMode.DISCARDING).setAside()).isEmpty();
-        a.process.member().reset(ResetMode.FORCED);
+        assertThat(a.process.memberControl().reset(ResetMode.DISCARDING).setAside())
+                .isEmpty();
+        a.process.memberControl().reset(ResetMode.FORCED);
         assertThat(setAside(a)).as("only discard_set_aside deletes them").containsExactly("null 200");
 
         a.process.startBroker();
@@ -273,7 +275,8 @@ class DiskRecoveryTest extends WholeNodesTest {
             channel.waitForConfirmsOrDie();
         }
         a.process.stopBroker();
-        List<SetAsideQueue> saved = a.process.member().reset(ResetMode.SAVING).setAside();
+        List<SetAsideQueue> saved =
+                a.process.memberControl().reset(ResetMode.SAVING).setAside();
         a.process.startBroker();
 
         restoreAll(a, saved.get(0).id(), "{}");
@@ -328,7 +331,7 @@ class DiskRecoveryTest extends WholeNodesTest {
 
     /** The node is idle, so its files are what a snapshot of its disk would have. */
     private Path snapshot(Node node) {
-        Path copy = folder.resolve("snapshot");
+        Path copy = directory.resolve("snapshot");
         await().ignoreExceptions().until(() -> {
             FileTree.delete(copy);
             byte[] before = Files.readAllBytes(node.data().resolve("metadata/progress"));

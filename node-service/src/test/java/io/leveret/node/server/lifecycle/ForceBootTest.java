@@ -136,7 +136,7 @@ class ForceBootTest extends WholeNodesTest {
         a.process.forceBoot();
         a.process.startBroker();
         expectNoResetOfTheSurvivor(a);
-        assertThatThrownBy(() -> c.process.member().reset(ResetMode.SAVING))
+        assertThatThrownBy(() -> c.process.memberControl().reset(ResetMode.SAVING))
                 .hasMessageContainingAll("keeps its data", "force_boot");
         atOnce(NodeProcess::startBroker, b, c);
         assertThat(List.of(b, c)).allMatch(each -> each.store().cluster().generation() == 2);
@@ -146,7 +146,7 @@ class ForceBootTest extends WholeNodesTest {
     /** It is the only voter, but not the last member. */
     private void expectNoResetOfTheSurvivor(Node survivor) {
         survivor.process.stopBroker();
-        Future<?> reset = threads.submit(() -> survivor.process.member().reset(ResetMode.SAVING));
+        Future<?> reset = threads.submit(() -> survivor.process.memberControl().reset(ResetMode.SAVING));
         survivor.awaitStatus("leaving", "other nodes to have 1 of its queues in sync");
         await().during(Duration.ofSeconds(1)).until(() -> !reset.isDone());
         survivor.process.stopBroker();
@@ -171,8 +171,9 @@ class ForceBootTest extends WholeNodesTest {
     }
 
     private static List<String> report(Node node) {
-        return node.process.member().forceBootReport().lines().stream()
-                .map(each -> each.queue().name() + " " + each.fate() + " " + each.cameBack() + " " + each.abandoned())
+        return node.process.memberControl().forceBootReport().lines().stream()
+                .map(each -> each.queue().name() + " " + each.outcome() + " " + each.restoredMessages() + " "
+                        + each.setAsideMessages())
                 .toList();
     }
 }

@@ -12,27 +12,27 @@ class ProcessStateTest {
 
     @Test
     void aMajorityThatReturnsWhileTheBrokerStopsChangesNothing() {
-        state.starting();
-        state.running();
-        state.paused(true);
+        state.markStarting();
+        state.markRunning();
+        state.setPaused(true);
         assertThat(state.name()).isEqualTo("paused");
-        state.stopping();
-        state.paused(false);
+        state.markStopping();
+        state.setPaused(false);
         assertThat(state.name()).isEqualTo("stopping");
-        state.stopped();
-        state.paused(true);
+        state.markStopped();
+        state.setPaused(true);
         assertThat(state.name()).isEqualTo("stopped");
         assertThat(readiness).containsExactly(true, false, false);
     }
 
     @Test
     void aMajorityThatIsLostDuringTheStartIsRemembered() {
-        state.starting();
-        state.paused(true);
+        state.markStarting();
+        state.setPaused(true);
         assertThat(state.name()).isEqualTo("starting");
-        state.running();
+        state.markRunning();
         assertThat(state.name()).isEqualTo("paused");
-        state.paused(false);
+        state.setPaused(false);
         assertThat(state.name()).isEqualTo("running");
         assertThat(readiness).containsExactly(false, true);
     }

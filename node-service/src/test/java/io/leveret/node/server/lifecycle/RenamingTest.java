@@ -26,7 +26,7 @@ class RenamingTest extends WholeNodesTest {
                 .as("a start under the former name withdraws the order")
                 .hasMessageContaining("does not belong to z");
 
-        a.process.member().rename(new NodeName("z"));
+        a.process.memberControl().rename(new NodeName("z"));
         z.process.startBroker();
         z.process.stopBroker();
         assertThatThrownBy(a.process::startBroker).hasMessageContaining("does not belong to a");
@@ -48,9 +48,9 @@ class RenamingTest extends WholeNodesTest {
         c.fill("ha.orders");
         c.fill("lonely");
         Node z = order(c, "z");
-        assertThatThrownBy(() -> c.process.member().rename(new NodeName("b")))
+        assertThatThrownBy(() -> c.process.memberControl().rename(new NodeName("b")))
                 .hasMessageContaining("node b already exists");
-        assertThatThrownBy(() -> c.process.member().rename(new NodeName("y")))
+        assertThatThrownBy(() -> c.process.memberControl().rename(new NodeName("y")))
                 .hasMessageContaining("add y to its ha-params");
 
         b.process.stopBroker();
@@ -72,7 +72,7 @@ class RenamingTest extends WholeNodesTest {
 
     /** Stops the node, and returns the process that is to follow it. */
     private Node order(Node node, String name) throws Exception {
-        await().until(() -> node.process.member().features().contains("node_renaming"));
+        await().until(() -> node.process.memberControl().requiredFeatures().contains("node_renaming"));
         node.process.stopBroker();
         assertThat(node.ask("POST", "/node/process/rename", "{\"name\":\"" + name + "\"}")
                         .statusCode())

@@ -17,7 +17,7 @@ class StartupWaiterTest {
     void aLongWaitSaysWhatItWaitsForAndGoesOn() throws Exception {
         CompletableFuture<Boolean> stage = new CompletableFuture<>();
         try (LoggedLines log = new LoggedLines()) {
-            wait.until(stage, () -> {
+            wait.await(stage, () -> {
                 if (log.has("s for a majority")) {
                     stage.complete(true);
                 }
@@ -30,7 +30,7 @@ class StartupWaiterTest {
     @Test
     void anAbortEndsIt() {
         aborted.completeExceptionally(new IOException("stopped"));
-        assertThatThrownBy(() -> wait.until(new CompletableFuture<>(), () -> "nothing"))
+        assertThatThrownBy(() -> wait.await(new CompletableFuture<>(), () -> "nothing"))
                 .hasRootCauseMessage("stopped");
     }
 }

@@ -15,7 +15,7 @@ class VoteEligibilityTest {
     private static final List<ProgressMark> LATER = List.of(new ProgressMark(5, 6), new ProgressMark(6, 0));
 
     private static List<PeerStartupReport> everyOpinion() {
-        List<PeerStartupReport> all = new ArrayList<>(List.of(PeerStartupReport.none("id")));
+        List<PeerStartupReport> all = new ArrayList<>(List.of(PeerStartupReport.placeholder("id")));
         for (int generation = 0; generation <= 2; generation++) {
             for (ProgressMark seen : List.of(new ProgressMark(4, 9), OWN, LATER.get(0), LATER.get(1))) {
                 all.add(new PeerStartupReport("id", generation, State.STOPPED, seen, false, false));
@@ -40,7 +40,7 @@ class VoteEligibilityTest {
             VoteEligibility expected;
             if (each.state() != State.SERVING) {
                 VoteEligibility otherwise =
-                        each.state() == State.WAITING ? VoteEligibility.UNOPPOSED : VoteEligibility.OPEN;
+                        each.state() == State.WAITING ? VoteEligibility.UNOPPOSED : VoteEligibility.UNDECIDED;
                 expected = isOwnGeneration && LATER.contains(each.seen()) ? VoteEligibility.STALE : otherwise;
             } else if (each.generation() < GENERATION) {
                 expected = VoteEligibility.ADMITTED;
@@ -59,7 +59,7 @@ class VoteEligibilityTest {
         for (PeerStartupReport one : everyOpinion()) {
             for (PeerStartupReport other : everyOpinion()) {
                 VoteEligibility both = of(5, one, other);
-                assertThat(both).isEqualTo(of(5, other, one)).isNotEqualTo(VoteEligibility.OPEN);
+                assertThat(both).isEqualTo(of(5, other, one)).isNotEqualTo(VoteEligibility.UNDECIDED);
                 assertThat(both.isObjection())
                         .isEqualTo(of(5, one).isObjection() || of(5, other).isObjection());
                 if (of(5, one) == VoteEligibility.FORGOTTEN) {
@@ -72,10 +72,10 @@ class VoteEligibilityTest {
     @Test
     void stoppedPeersAdmitOnlyAsAMajorityWithThisNode() {
         PeerStartupReport stopped = new PeerStartupReport("id", GENERATION, State.STOPPED, OWN, false, false);
-        assertThat(of(2)).isEqualTo(VoteEligibility.OPEN);
+        assertThat(of(2)).isEqualTo(VoteEligibility.UNDECIDED);
         assertThat(of(2, stopped)).isEqualTo(VoteEligibility.UNOPPOSED);
         assertThat(of(3, stopped)).isEqualTo(VoteEligibility.UNOPPOSED);
-        assertThat(of(4, stopped)).isEqualTo(VoteEligibility.OPEN);
+        assertThat(of(4, stopped)).isEqualTo(VoteEligibility.UNDECIDED);
         assertThat(of(4, stopped, stopped)).isEqualTo(VoteEligibility.UNOPPOSED);
     }
 }

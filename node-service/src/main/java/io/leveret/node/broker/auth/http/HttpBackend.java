@@ -28,17 +28,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks an HTTP service with RabbitMQ's four requests. A response that neither allows nor refuses counts as an outage. No
- * reason quotes a response, because it may echo the password. Any thread. Bound: {@value #OPEN_MAX} open requests.
+ * reason quotes a response, because it may echo the password. Any thread. Bound: {@value #MAX_IN_FLIGHT_REQUESTS} open requests.
  */
 public final class HttpBackend implements AuthBackend {
-    static final int OPEN_MAX = 32;
-    static final int BODY_BYTES_MAX = 16 << 10;
+    static final int MAX_IN_FLIGHT_REQUESTS = 32;
+    static final int MAX_BODY_BYTES = 16 << 10;
 
-    private static final Set<Integer> SUCCESS = Set.of(200, 201);
+    private static final Set<Integer> SUCCESS_STATUSES = Set.of(200, 201);
     /** A client's name or password can cause these, so they must be throttled, and must not look like an outage. */
-    private static final Set<Integer> LOGIN_REFUSED = Set.of(400, 401, 403, 414, 431);
+    private static final Set<Integer> LOGIN_REFUSED_STATUSES = Set.of(400, 401, 403, 414, 431);
     /** A proxy answers so for a service that is down. */
-    private static final Set<Integer> DOWN = Set.of(502, 503, 504);
+    private static final Set<Integer> OUTAGE_STATUSES = Set.of(502, 503, 504);
 
     private static final Pattern ALLOW_WITH_TAGS = Pattern.compile("(?s)allow(\\s.*)?");
     private static final Pattern DENY = Pattern.compile("(?s)deny(\\s.*)?");
@@ -46,17 +46,17 @@ public final class HttpBackend implements AuthBackend {
     private final HttpSettings settings;
     private final LongSupplier currentTimeMillis;
     private final WebClient client;
-    private final BackendWorkers workers = new BackendWorkers(HTTP, "auth-http", OPEN_MAX);
+    private final BackendWorkers workers = new BackendWorkers(HTTP, "auth-http", MAX_IN_FLIGHT_REQUESTS);
 
     public HttpBackend(HttpSettings settings, LongSupplier currentTimeMillis) {
         this.settings = settings;
         this.currentTimeMillis = currentTimeMillis;
         this.client = new WebClient(
                 HTTP,
-                settings.tls().forRequests(settings.tlsVersions()),
+                settings.tls().requestConfigurer(settings.tlsVersions()),
                 settings.connectTimeout(),
                 settings.requestTimeout(),
-                BODY_BYTES_MAX);
+                MAX_BODY_BYTES);
     }
 
     @Override
@@ -76,7 +76,7 @@ public final class HttpBackend implements AuthBackend {
     }
 
     private CompletionStage<LoginResult> logIn(
-            String user, byte @Nullable [] password, boolean hasTags, Consumer<String> notes) {
+            String user, byte @Nullable [] password, boolean grantsTags, Consumer<String> notes) {
         if (user.isEmpty() || !ShortString.fits(user)) {
             return CompletableFuture.completedFuture(
                     new LoginResult.Refused("the user name is empty, or longer than 255 bytes"));
@@ -85,28 +85,28 @@ public final class HttpBackend implements AuthBackend {
         if (password != null) {
             form.add("password", password);
         }
-        return request(settings.user(), form).thenApply(response -> {
-            if (LOGIN_REFUSED.contains(response.status())) {
+        return sendRequest(settings.user(), form).thenApply(response -> {
+            if (LOGIN_REFUSED_STATUSES.contains(response.status())) {
                 return new LoginResult.Refused(settings.user() + " answered HTTP " + response.status());
             }
-            String answer = answer(settings.user(), response);
-            if (DENY.matcher(answer).matches()) {
+            String body = normalizedBody(settings.user(), response);
+            if (DENY.matcher(body).matches()) {
                 return new LoginResult.Refused(settings.user() + " answered deny");
-            } else if (!ALLOW_WITH_TAGS.matcher(answer).matches()) {
-                throw invalid(settings.user(), answer);
+            } else if (!ALLOW_WITH_TAGS.matcher(body).matches()) {
+                throw invalidResponseError(settings.user(), body);
             }
             notes.accept(settings.user() + " answered allow");
-            List<String> tags = hasTags ? tags(answer, notes) : List.of();
+            List<String> tags = grantsTags ? parseTags(body, notes) : List.of();
             return new LoginResult.Accepted(new Account(new UserName(user), tags, Account.NEVER, List.of()));
         });
     }
 
     /** In RabbitMQ a line break is part of the last tag, which then gives no rights. */
-    private static List<String> tags(String answer, Consumer<String> notes) {
-        if (answer.contains("\n")) {
+    private static List<String> parseTags(String body, Consumer<String> notes) {
+        if (body.contains("\n")) {
             notes.accept("the response has a line break, so the tag next to it does not count");
         }
-        return Stream.of(answer.split(" +"))
+        return Stream.of(body.split(" +"))
                 .skip(1)
                 .filter(each -> each.chars().noneMatch(Character::isISOControl))
                 .distinct()
@@ -114,51 +114,51 @@ public final class HttpBackend implements AuthBackend {
     }
 
     @Override
-    public Authorizer rights(Account account) {
+    public Authorizer authorizerFor(Account account) {
         return new Authorizer() {
             @Override
-            public @Nullable Boolean known(AccessCheck question) {
+            public @Nullable Boolean checkLocally(AccessCheck accessCheck) {
                 return null;
             }
 
             @Override
-            public CompletionStage<Boolean> ask(AccessCheck question, Consumer<String> notes) {
-                return allows(account, question, notes);
+            public CompletionStage<Boolean> checkRemotely(AccessCheck accessCheck, Consumer<String> notes) {
+                return checkAccess(account, accessCheck, notes);
             }
         };
     }
 
-    private CompletionStage<Boolean> allows(Account account, AccessCheck question, Consumer<String> notes) {
-        WebAddress address = switch (question.kind()) {
+    private CompletionStage<Boolean> checkAccess(Account account, AccessCheck accessCheck, Consumer<String> notes) {
+        WebAddress address = switch (accessCheck.kind()) {
             case VHOST -> settings.vhost();
             case QUEUE, EXCHANGE -> settings.resource();
             case TOPIC -> settings.topic();
         };
-        return request(address, form(account, question)).thenApply(response -> {
-            String answer = answer(address, response);
-            boolean isAllowed = answer.equals("allow");
-            if (!isAllowed && !DENY.matcher(answer).matches()) {
-                throw invalid(address, answer);
+        return sendRequest(address, buildForm(account, accessCheck)).thenApply(response -> {
+            String body = normalizedBody(address, response);
+            boolean isAllowed = body.equals("allow");
+            if (!isAllowed && !DENY.matcher(body).matches()) {
+                throw invalidResponseError(address, body);
             }
             notes.accept(address + " answered " + (isAllowed ? "allow" : "deny"));
             return isAllowed;
         });
     }
 
-    private static Form form(Account account, AccessCheck question) {
+    private static Form buildForm(Account account, AccessCheck accessCheck) {
         String user = account.name().value();
-        String vhost = question.vhost().value();
+        String vhost = accessCheck.vhost().value();
         Form form = new Form("username", user).add("vhost", vhost);
-        if (question.kind() == AccessCheck.Kind.VHOST) {
-            form.add("ip", question.peerHost());
+        if (accessCheck.kind() == AccessCheck.Kind.VHOST) {
+            form.add("ip", accessCheck.peerHost());
         } else {
-            form.add("resource", question.kind().word())
-                    .add("name", question.name())
-                    .add("permission", question.permission().word());
+            form.add("resource", accessCheck.kind().lowerCaseName())
+                    .add("name", accessCheck.name())
+                    .add("permission", accessCheck.permission().lowerCaseName());
         }
         form.add("tags", String.join(" ", account.tags()));
-        if (question.kind() == AccessCheck.Kind.TOPIC) {
-            form.add("routing_key", question.routingKey())
+        if (accessCheck.kind() == AccessCheck.Kind.TOPIC) {
+            form.add("routing_key", accessCheck.routingKey())
                     .add("variable_map.username", user)
                     .add("variable_map.vhost", vhost);
         }
@@ -168,43 +168,44 @@ public final class HttpBackend implements AuthBackend {
     /** The parameters are there but empty, because many services log an error for a missing one. */
     @Override
     public CompletionStage<Void> probe() {
-        return request(settings.user(), new Form("username", "").add("password", ""))
+        return sendRequest(settings.user(), new Form("username", "").add("password", ""))
                 .thenAccept(response -> {
-                    if (DOWN.contains(response.status())) {
-                        throw failed(settings.user(), response);
+                    if (OUTAGE_STATUSES.contains(response.status())) {
+                        throw statusError(settings.user(), response);
                     }
                 });
     }
 
-    private CompletionStage<Response> request(WebAddress address, Form form) {
+    private CompletionStage<Response> sendRequest(WebAddress address, Form form) {
         long queuedAtMillis = currentTimeMillis.getAsLong();
         return workers.supply(() -> {
             // Nobody waits for the answer any more, and a slow service must get through its backlog.
             if (currentTimeMillis.getAsLong() - queuedAtMillis > timeout().toMillis()) {
                 throw new BackendUnavailableException(
-                        HTTP, "the request to " + address + " timed out behind " + OPEN_MAX + " open ones");
+                        HTTP,
+                        "the request to " + address + " timed out behind " + MAX_IN_FLIGHT_REQUESTS + " open ones");
             }
             return settings.isPost() ? client.post(address, form.encoded()) : client.get(address, form.encoded());
         });
     }
 
     /** In lower case, and without the spaces around it. */
-    private static String answer(WebAddress address, Response response) {
-        if (!SUCCESS.contains(response.status())) {
-            throw failed(address, response);
+    private static String normalizedBody(WebAddress address, Response response) {
+        if (!SUCCESS_STATUSES.contains(response.status())) {
+            throw statusError(address, response);
         }
         return response.body().toLowerCase(Locale.ROOT).replaceAll("^ +|(?<! ) +\\z", "");
     }
 
-    private static BackendUnavailableException failed(WebAddress address, Response response) {
+    private static BackendUnavailableException statusError(WebAddress address, Response response) {
         return new BackendUnavailableException(HTTP, "HTTP " + response.status() + " from " + address);
     }
 
-    private static BackendUnavailableException invalid(WebAddress address, String answer) {
+    private static BackendUnavailableException invalidResponseError(WebAddress address, String body) {
         return new BackendUnavailableException(
                 HTTP,
                 address + " answered neither allow nor deny"
-                        + (answer.strip().equals("allow") ? ": remove the line break from its response" : ""));
+                        + (body.strip().equals("allow") ? ": remove the line break from its response" : ""));
     }
 
     @Override

@@ -6,26 +6,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/** Runs a backend's slow work away from the event loops. Any thread. Bound: {@value #WAITING_MAX} waiting tasks. */
+/** Runs a backend's slow work away from the event loops. Any thread. Bound: {@value #MAX_QUEUED_TASKS} waiting tasks. */
 public final class BackendWorkers implements AutoCloseable {
     /** Enough for the clients of a failed node, which all reconnect at once. */
-    static final int WAITING_MAX = 4_096;
+    static final int MAX_QUEUED_TASKS = 4_096;
 
     private final String backend;
     private final WorkerPool pool;
 
-    /** @param name of the threads */
-    public BackendWorkers(String backend, String name, int threads) {
+    /** @param threadName of the threads */
+    public BackendWorkers(String backend, String threadName, int threadCount) {
         this.backend = backend;
-        this.pool = new WorkerPool(name, threads, WAITING_MAX);
+        this.pool = new WorkerPool(threadName, threadCount, MAX_QUEUED_TASKS);
     }
 
     public <T> CompletableFuture<T> supply(Supplier<T> task) {
         try {
             return CompletableFuture.supplyAsync(task, pool);
-        } catch (RejectedExecutionException full) {
+        } catch (RejectedExecutionException queueFull) {
             return CompletableFuture.failedFuture(
-                    new BackendUnavailableException(backend, WAITING_MAX + " requests are waiting already"));
+                    new BackendUnavailableException(backend, MAX_QUEUED_TASKS + " requests are waiting already"));
         }
     }
 

@@ -41,7 +41,7 @@ public final class WebAddress {
     }
 
     /** @param query percent-encoded */
-    WebAddress with(String query) {
+    WebAddress withQuery(String query) {
         return parse(url + (url.getQuery() == null ? "?" : "&") + query);
     }
 

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * timeouts, and at most one more read of the body. Any thread.
  */
 public final class WebClient {
-    private static final int PART_BYTES = 4_096;
+    private static final int READ_BUFFER_BYTES = 4_096;
 
     private final String backend;
-    private final Consumer<HttpsURLConnection> tls;
+    private final Consumer<HttpsURLConnection> tlsConfigurer;
     private final Duration connectTimeout;
     private final Duration readTimeout;
-    private final int bodyBytesMax;
+    private final int maxBodyBytes;
 
     /** @param body empty unless the status is a success. It may echo a password. */
     public record Response(int status, String body) {
@@ -42,15 +42,15 @@ public final class WebClient {
 
     public WebClient(
             String backend,
-            Consumer<HttpsURLConnection> tls,
+            Consumer<HttpsURLConnection> tlsConfigurer,
             Duration connectTimeout,
             Duration readTimeout,
-            int bodyBytesMax) {
+            int maxBodyBytes) {
         this.backend = backend;
-        this.tls = tls;
+        this.tlsConfigurer = tlsConfigurer;
         this.connectTimeout = connectTimeout;
         this.readTimeout = readTimeout;
-        this.bodyBytesMax = bodyBytesMax;
+        this.maxBodyBytes = maxBodyBytes;
     }
 
     public Response get(WebAddress address) {
@@ -59,7 +59,7 @@ public final class WebClient {
 
     /** @param query percent-encoded */
     public Response get(WebAddress address, String query) {
-        return send(address.with(query), null);
+        return send(address.withQuery(query), null);
     }
 
     /** @param form percent-encoded */
@@ -69,7 +69,7 @@ public final class WebClient {
 
     private Response send(WebAddress address, @Nullable String form) {
         try {
-            return sendInTime(address, open(address), form);
+            return sendWithDeadline(address, open(address), form);
         } catch (IOException e) {
             // Some messages of the JDK have the whole URL.
             throw new BackendUnavailableException(
@@ -78,7 +78,7 @@ public final class WebClient {
     }
 
     @SuppressWarnings("IllegalCatch") // the JDK may throw anything when another thread disconnects
-    private Response sendInTime(WebAddress address, HttpURLConnection request, @Nullable String form)
+    private Response sendWithDeadline(WebAddress address, HttpURLConnection request, @Nullable String form)
             throws IOException {
         Duration timeout = connectTimeout.plus(readTimeout);
         // During a read of the body, a disconnect would block. So the reader itself looks at the deadline.
@@ -89,25 +89,25 @@ public final class WebClient {
             }
         });
         try (deadline) {
-            int status = status(request, form);
+            int status = sendAndReadStatus(request, form);
             awaitsHeaders.set(false);
             if (status >= HttpURLConnection.HTTP_MULT_CHOICE) {
                 request.disconnect();
                 return new Response(status, "");
             }
-            return new Response(status, body(address, request, deadline));
+            return new Response(status, readBody(address, request, deadline));
         } catch (IOException | RuntimeException e) {
-            if (!deadline.hasPassed() || !awaitsHeaders.get()) {
+            if (!deadline.isExpired() || !awaitsHeaders.get()) {
                 request.disconnect();
             }
-            if (deadline.hasPassed()) {
+            if (deadline.isExpired()) {
                 throw new BackendUnavailableException(backend, Causes.timedOut("request to " + address, timeout));
             }
             throw e;
         }
     }
 
-    private static int status(HttpURLConnection request, @Nullable String form) throws IOException {
+    private static int sendAndReadStatus(HttpURLConnection request, @Nullable String form) throws IOException {
         if (form != null) {
             request.setDoOutput(true);
             request.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");
@@ -118,37 +118,37 @@ public final class WebClient {
         return request.getResponseCode();
     }
 
-    private String body(WebAddress address, HttpURLConnection request, Deadline deadline) throws IOException {
+    private String readBody(WebAddress address, HttpURLConnection request, Deadline deadline) throws IOException {
         InputStream in = request.getInputStream();
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        byte[] part = new byte[PART_BYTES];
-        while (body.size() <= bodyBytesMax) {
-            int count = in.read(part);
-            if (deadline.hasPassed()) {
+        byte[] buffer = new byte[READ_BUFFER_BYTES];
+        while (body.size() <= maxBodyBytes) {
+            int count = in.read(buffer);
+            if (deadline.isExpired()) {
                 throw new SocketTimeoutException();
             } else if (count < 0) {
                 // The connection returns to the pool.
                 in.close();
                 return body.toString(StandardCharsets.UTF_8);
             }
-            body.write(part, 0, count);
+            body.write(buffer, 0, count);
         }
         throw new BackendUnavailableException(
-                backend, "the response from " + address + " exceeds the limit of " + (bodyBytesMax >> 10) + " KiB");
+                backend, "the response from " + address + " exceeds the limit of " + (maxBodyBytes >> 10) + " KiB");
     }
 
     private HttpURLConnection open(WebAddress address) throws IOException {
         HttpURLConnection request = (HttpURLConnection) address.url().openConnection();
-        if (request instanceof HttpsURLConnection secure) {
-            tls.accept(secure);
+        if (request instanceof HttpsURLConnection httpsRequest) {
+            tlsConfigurer.accept(httpsRequest);
         }
         request.setInstanceFollowRedirects(false);
         request.setConnectTimeout((int) connectTimeout.toMillis());
         request.setReadTimeout((int) readTimeout.toMillis());
         request.setRequestProperty("Accept", "*/*");
-        String login = address.url().getUserInfo();
-        if (login != null) {
-            byte[] decoded = URLDecoder.decode(login.replace("+", "%2B"), StandardCharsets.UTF_8)
+        String userInfo = address.url().getUserInfo();
+        if (userInfo != null) {
+            byte[] decoded = URLDecoder.decode(userInfo.replace("+", "%2B"), StandardCharsets.UTF_8)
                     .getBytes(StandardCharsets.UTF_8);
             request.setRequestProperty(
                     "Authorization", "Basic " + Base64.getEncoder().encodeToString(decoded));

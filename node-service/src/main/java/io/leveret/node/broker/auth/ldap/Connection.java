@@ -31,7 +31,7 @@ final class Connection implements Directory {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     /** Results that are not about one user or entry. Any other could be caused by a client, and so must not mean an outage. */
-    private static final Set<ResultCode> OUTAGES = Set.of(
+    private static final Set<ResultCode> OUTAGE_CODES = Set.of(
             ResultCode.BUSY,
             ResultCode.UNAVAILABLE,
             ResultCode.OTHER,
@@ -39,22 +39,22 @@ final class Connection implements Directory {
             ResultCode.STRONG_AUTH_REQUIRED);
 
     /** The server has given up on a search, which says nothing about the entry. */
-    private static final Set<ResultCode> UNANSWERED =
+    private static final Set<ResultCode> ABORTED_SEARCH_CODES =
             Set.of(ResultCode.TIME_LIMIT_EXCEEDED, ResultCode.ADMIN_LIMIT_EXCEEDED, ResultCode.OPERATIONS_ERROR);
 
     private final LDAPConnection ldap;
-    private final Socket plain;
+    private final Socket rawSocket;
     private final Duration timeout;
     private Identity identity = Identity.ANONYMOUS;
 
-    Connection(LDAPConnection ldap, Socket plain, Duration timeout) {
+    Connection(LDAPConnection ldap, Socket rawSocket, Duration timeout) {
         this.ldap = ldap;
-        this.plain = plain;
+        this.rawSocket = rawSocket;
         this.timeout = timeout;
     }
 
     InetAddress address() {
-        return plain.getInetAddress();
+        return rawSocket.getInetAddress();
     }
 
     Identity identity() {
@@ -62,17 +62,17 @@ final class Connection implements Directory {
     }
 
     /** @throws RejectedException when the server refuses any but an anonymous bind */
-    void bind(Identity as) throws RejectedException {
+    void bind(Identity bindIdentity) throws RejectedException {
         // A failed bind leaves the connection anonymous.
         identity = Identity.ANONYMOUS;
         try {
-            ldap.bind(new SimpleBindRequest(as.name(), as.passwordBytes()));
-            identity = as;
+            ldap.bind(new SimpleBindRequest(bindIdentity.name(), bindIdentity.passwordBytes()));
+            identity = bindIdentity;
         } catch (LDAPException e) {
-            RejectedException rejection = rejection(e);
-            if (as.isUser()) {
-                throw new RejectedException("the bind as " + as + " failed: " + rejection.reason());
-            } else if (as.isService()) {
+            RejectedException rejection = toRejection(e);
+            if (bindIdentity.isUser()) {
+                throw new RejectedException("the bind as " + bindIdentity + " failed: " + rejection.reason());
+            } else if (bindIdentity.isService()) {
                 throw rejection;
             }
         }
@@ -81,11 +81,14 @@ final class Connection implements Directory {
     @Override
     public SearchMatches search(String base, Depth depth, String attribute, List<String> values)
             throws RejectedException {
-        List<Filter> any = values.stream()
+        List<Filter> filters = values.stream()
                 .map(each -> Filter.createEqualityFilter(attribute, each))
                 .toList();
         SearchResult result = search(
-                base, depth, any.size() == 1 ? any.get(0) : Filter.createORFilter(any), SearchRequest.NO_ATTRIBUTES);
+                base,
+                depth,
+                filters.size() == 1 ? filters.get(0) : Filter.createORFilter(filters),
+                SearchRequest.NO_ATTRIBUTES);
         return new SearchMatches(
                 result.getSearchEntries().stream().map(SearchResultEntry::getDN).toList(),
                 result.getResultCode().equals(ResultCode.SUCCESS));
@@ -119,46 +122,46 @@ final class Connection implements Directory {
         };
         try {
             return ldap.search(new SearchRequest(
-                    base, scope, DereferencePolicy.ALWAYS, NestedGroups.GROUPS_MAX, 0, false, filter, attribute));
+                    base, scope, DereferencePolicy.ALWAYS, NestedGroups.MAX_GROUPS, 0, false, filter, attribute));
         } catch (LDAPSearchException e) {
             if (e.getResultCode().equals(ResultCode.SIZE_LIMIT_EXCEEDED)) {
                 return e.getSearchResult();
-            } else if (UNANSWERED.contains(e.getResultCode())) {
-                throw new ServerFailedException("a search failed: " + words(e), false);
+            } else if (ABORTED_SEARCH_CODES.contains(e.getResultCode())) {
+                throw new ServerFailedException("a search failed: " + formatResult(e), false);
             }
-            throw rejection(e);
+            throw toRejection(e);
         }
     }
 
-    private RejectedException rejection(LDAPException e) {
-        if (ResultCode.isClientSideResultCode(e.getResultCode()) || OUTAGES.contains(e.getResultCode())) {
-            throw failure(e);
+    private RejectedException toRejection(LDAPException e) {
+        if (ResultCode.isClientSideResultCode(e.getResultCode()) || OUTAGE_CODES.contains(e.getResultCode())) {
+            throw toServerFailure(e);
         }
-        return new RejectedException(words(e), e.getResultCode().equals(ResultCode.INVALID_CREDENTIALS));
+        return new RejectedException(formatResult(e), e.getResultCode().equals(ResultCode.INVALID_CREDENTIALS));
     }
 
     /** The library's own messages repeat the request and its version, so this words the cause. */
-    ServerFailedException failure(Exception thrown) {
-        IOException io = null;
+    ServerFailedException toServerFailure(Exception thrown) {
+        IOException ioCause = null;
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
             if (cause instanceof SocketTimeoutException
                     || (cause instanceof LDAPException e && e.getResultCode().equals(ResultCode.TIMEOUT))) {
                 return new ServerFailedException(Causes.timedOut("the request", timeout), true);
             } else if (cause instanceof IOException inner && !(inner.getCause() instanceof LDAPException)) {
-                io = io == null ? inner : io;
+                ioCause = ioCause == null ? inner : ioCause;
             }
         }
-        return new ServerFailedException(describe(thrown, io), false);
+        return new ServerFailedException(describe(thrown, ioCause), false);
     }
 
     private static String describe(Exception thrown, @Nullable IOException cause) {
         return cause == null && thrown instanceof LDAPException e
-                ? words(e)
+                ? formatResult(e)
                 : Causes.describe(cause == null ? thrown : cause);
     }
 
     /** Active Directory tells a locked account from a wrong password only in the diagnostic message. */
-    private static String words(LDAPException e) {
+    private static String formatResult(LDAPException e) {
         String detail = ResultCode.isClientSideResultCode(e.getResultCode()) ? null : e.getDiagnosticMessage();
         return e.getResultCode().getName()
                 + (detail == null || detail.isBlank()
@@ -169,7 +172,7 @@ final class Connection implements Directory {
     /** The socket goes first, because closing TLS would wait for a frozen server. */
     void close() {
         try {
-            plain.close();
+            rawSocket.close();
         } catch (IOException e) {
             LOG.debug("cannot close an LDAP connection", e);
         }

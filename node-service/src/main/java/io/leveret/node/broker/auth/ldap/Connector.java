@@ -23,11 +23,11 @@ import javax.net.ssl.SSLSession;
 /** Opens connections, with TLS if it is configured. Blocks. Any thread. */
 final class Connector {
     /** Enough for an entry that lists ten thousand groups. */
-    private static final int MESSAGE_BYTES_MAX = 2 << 20;
+    private static final int MAX_MESSAGE_BYTES = 2 << 20;
 
     private final ServerSettings settings;
     private final int timeoutMillis;
-    private final AddressSelector order = new AddressSelector();
+    private final AddressSelector addressSelector = new AddressSelector();
 
     Connector(ServerSettings settings) {
         this.settings = settings;
@@ -36,36 +36,38 @@ final class Connector {
 
     /** @throws ServerFailedException also when the server's certificate is refused */
     Connection open(String host) {
-        Socket plain;
+        Socket rawSocket;
         try {
-            plain = connect(order.toTry(List.of(InetAddress.getAllByName(host))));
+            rawSocket = connect(addressSelector.candidates(List.of(InetAddress.getAllByName(host))));
         } catch (IOException e) {
             throw new ServerFailedException(Causes.describe(e), false);
         }
         ServerSettings.Tls tls = settings.tls();
         LDAPConnection ldap = new LDAPConnection(options());
-        Connection connection = new Connection(ldap, plain, settings.timeout());
+        Connection connection = new Connection(ldap, rawSocket, settings.timeout());
         try {
-            plain.setSoTimeout(timeoutMillis);
+            rawSocket.setSoTimeout(timeoutMillis);
             ldap.setSocketFactory(new ConnectedSocketFactory(
                     tls == null || tls.isStartTls()
-                            ? plain
-                            : tls.client().sockets(tls.versions()).createSocket(plain, host, settings.port(), true)));
-            ldap.connect(host, plain.getInetAddress(), settings.port(), timeoutMillis);
+                            ? rawSocket
+                            : tls.client()
+                                    .socketFactory(tls.versions())
+                                    .createSocket(rawSocket, host, settings.port(), true)));
+            ldap.connect(host, rawSocket.getInetAddress(), settings.port(), timeoutMillis);
             if (tls != null) {
-                secure(ldap, host, tls);
+                establishTls(ldap, host, tls);
             }
             return connection;
         } catch (IOException | LDAPException e) {
-            tryLast(connection.address());
+            markFailed(connection.address());
             connection.close();
-            throw connection.failure(e);
+            throw connection.toServerFailure(e);
         }
     }
 
     /** After a failure, new connections prefer the other addresses of its host. */
-    void tryLast(InetAddress address) {
-        order.tryLast(address);
+    void markFailed(InetAddress address) {
+        addressSelector.markFailed(address);
     }
 
     private Socket connect(List<InetAddress> addresses) throws IOException {
@@ -78,7 +80,7 @@ final class Connector {
                 return socket;
             } catch (IOException e) {
                 socket.close();
-                tryLast(addresses.get(i));
+                markFailed(addresses.get(i));
                 if (i == addresses.size() - 1) {
                     throw e;
                 }
@@ -94,16 +96,16 @@ final class Connector {
         options.setFollowReferrals(false);
         options.setConnectTimeoutMillis(timeoutMillis);
         options.setResponseTimeoutMillis(timeoutMillis);
-        options.setMaxMessageSize(MESSAGE_BYTES_MAX);
+        options.setMaxMessageSize(MAX_MESSAGE_BYTES);
         options.setUseLinger(false, 0);
         return options;
     }
 
-    private static void secure(LDAPConnection ldap, String host, ServerSettings.Tls tls)
+    private static void establishTls(LDAPConnection ldap, String host, ServerSettings.Tls tls)
             throws IOException, LDAPException {
         if (tls.isStartTls()) {
             ExtendedResult result = ldap.processExtendedOperation(
-                    new StartTLSExtendedRequest(tls.client().sockets(tls.versions())));
+                    new StartTLSExtendedRequest(tls.client().socketFactory(tls.versions())));
             if (!result.getResultCode().equals(ResultCode.SUCCESS)) {
                 throw new LDAPException(result);
             }
@@ -114,21 +116,21 @@ final class Connector {
         }
         tls.client().checkDepth(session);
         String name = tls.client().verifiedName(host);
-        if (name != null && !tls.allowsWildcards() && needsWildcard(session, name)) {
+        if (name != null && !tls.allowsWildcards() && matchesOnlyByWildcard(session, name)) {
             throw new SSLException("its certificate matches " + name
                     + " only by a wildcard. Set auth_ldap.ssl_options.hostname_verification = wildcard");
         }
     }
 
     /** Java has matched the name as for HTTPS. Erlang accepts a wildcard in an alternative name only on request. */
-    private static boolean needsWildcard(SSLSession session, String name) throws SSLException {
-        Collection<List<?>> alternatives;
+    private static boolean matchesOnlyByWildcard(SSLSession session, String name) throws SSLException {
+        Collection<List<?>> alternativeNames;
         try {
-            alternatives = ((X509Certificate) session.getPeerCertificates()[0]).getSubjectAlternativeNames();
+            alternativeNames = ((X509Certificate) session.getPeerCertificates()[0]).getSubjectAlternativeNames();
         } catch (CertificateParsingException e) {
             throw new SSLException(e);
         }
-        List<String> names = Objects.requireNonNullElse(alternatives, List.<List<?>>of()).stream()
+        List<String> names = Objects.requireNonNullElse(alternativeNames, List.<List<?>>of()).stream()
                 .map(each -> String.valueOf(each.get(1)))
                 .toList();
         return names.stream().anyMatch(each -> each.contains("*"))

@@ -38,7 +38,7 @@ public record Identity(
     }
 
     /** The two settings often name one account. */
-    boolean bindsLike(Identity other) {
+    boolean hasSameCredentials(Identity other) {
         return name.equals(other.name) && password.equals(other.password);
     }
 

@@ -18,46 +18,47 @@ import org.jspecify.annotations.Nullable;
 final class LdapAuthorizer implements Authorizer {
     private final String user;
     private final String dn;
-    private final @Nullable Identity searcher;
+    private final @Nullable Identity searchAccount;
     private final Queries queries;
     private final ServerPool servers;
 
-    /** @param searcher null if the node at which the user logged in had no query that needs the server */
-    LdapAuthorizer(String user, String dn, @Nullable Identity searcher, Queries queries, ServerPool servers) {
+    /** @param searchAccount null if the node at which the user logged in had no query that needs the server */
+    LdapAuthorizer(String user, String dn, @Nullable Identity searchAccount, Queries queries, ServerPool servers) {
         this.user = user;
         this.dn = dn;
-        this.searcher = searcher;
+        this.searchAccount = searchAccount;
         this.queries = queries;
         this.servers = servers;
     }
 
     @Override
-    public @Nullable Boolean known(AccessCheck question) {
-        Outcome outcome = withoutServer(question, false);
+    public @Nullable Boolean checkLocally(AccessCheck accessCheck) {
+        Outcome outcome = evaluateOffline(accessCheck, false);
         return outcome == Outcome.UNKNOWN ? null : Boolean.valueOf(outcome == Outcome.YES);
     }
 
-    private Outcome withoutServer(AccessCheck question, boolean isAnyName) {
-        return queries.of(question)
-                .evaluate(new QueryContext(new Variables(user, dn, question, isAnyName), null, note -> {}));
+    private Outcome evaluateOffline(AccessCheck accessCheck, boolean isAnyName) {
+        return queries.queryFor(accessCheck)
+                .evaluate(new QueryContext(new Variables(user, dn, accessCheck, isAnyName), null, note -> {}));
     }
 
     @Override
-    public CompletionStage<Boolean> ask(AccessCheck question, Consumer<String> notes) {
-        Identity as = searcher;
-        if (as == null) {
-            return CompletableFuture.completedFuture(withoutServer(question, false) == Outcome.YES);
+    public CompletionStage<Boolean> checkRemotely(AccessCheck accessCheck, Consumer<String> notes) {
+        Identity bindIdentity = searchAccount;
+        if (bindIdentity == null) {
+            return CompletableFuture.completedFuture(evaluateOffline(accessCheck, false) == Outcome.YES);
         }
-        Variables variables = new Variables(user, dn, question, false);
+        Variables variables = new Variables(user, dn, accessCheck, false);
         return servers.submit(request -> {
             try {
                 return request.call(
                         ServerPool.Purpose.SEARCH,
-                        as,
-                        connection -> queries.of(question).evaluate(new QueryContext(variables, connection, notes))
-                                == Outcome.YES);
-            } catch (RejectedException passwordChanged) {
-                notes.accept(passwordChanged.reason());
+                        bindIdentity,
+                        connection ->
+                                queries.queryFor(accessCheck).evaluate(new QueryContext(variables, connection, notes))
+                                        == Outcome.YES);
+            } catch (RejectedException rejection) {
+                notes.accept(rejection.reason());
                 return false;
             }
         });
@@ -66,16 +67,16 @@ final class LdapAuthorizer implements Authorizer {
     @Override
     public List<Scope> scopesIn(VhostName vhost) {
         List<Scope> scopes = new ArrayList<>();
-        for (Permission each : Permission.values()) {
-            if (isAlwaysAllowed(Kind.QUEUE, vhost, each) && isAlwaysAllowed(Kind.EXCHANGE, vhost, each)) {
-                Glob keys = isAlwaysAllowed(Kind.TOPIC, vhost, each) ? Glob.ANY : null;
-                scopes.add(new Scope(each, Glob.literal(vhost.value()), Glob.ANY, keys));
+        for (Permission permission : Permission.values()) {
+            if (isAlwaysAllowed(Kind.QUEUE, vhost, permission) && isAlwaysAllowed(Kind.EXCHANGE, vhost, permission)) {
+                Glob routingKeys = isAlwaysAllowed(Kind.TOPIC, vhost, permission) ? Glob.ANY : null;
+                scopes.add(new Scope(permission, Glob.literal(vhost.value()), Glob.ANY, routingKeys));
             }
         }
         return scopes;
     }
 
     private boolean isAlwaysAllowed(Kind kind, VhostName vhost, Permission permission) {
-        return withoutServer(AccessCheck.resource(kind, vhost, "", permission), true) == Outcome.YES;
+        return evaluateOffline(AccessCheck.resource(kind, vhost, "", permission), true) == Outcome.YES;
     }
 }

@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class LdapBackend implements AuthBackend {
     /** A server closes the connection for a huge request, which would look like an outage. */
-    static final int PASSWORD_BYTES_MAX = 1_024;
+    static final int MAX_PASSWORD_BYTES = 1_024;
 
     private final ServerPool servers;
-    private final LoginSettings logins;
+    private final LoginSettings loginSettings;
     private final Queries queries;
 
-    LdapBackend(ServerPool servers, LoginSettings logins, Queries queries) {
+    LdapBackend(ServerPool servers, LoginSettings loginSettings, Queries queries) {
         this.servers = servers;
-        this.logins = logins;
+        this.loginSettings = loginSettings;
         this.queries = queries;
     }
 
@@ -48,25 +48,25 @@ final class LdapBackend implements AuthBackend {
         if (user.isBlank() || user.getBytes(StandardCharsets.UTF_8).length > ShortString.BYTES_MAX) {
             return refused("the name is empty, or has more than " + ShortString.BYTES_MAX + " bytes");
         }
-        Variables name = Variables.ofLogin(user, null);
-        String filled = logins.dnPattern().fill(name::get, Syntax.DN);
-        String bindName = logins.bindPattern().fill(name::get, Syntax.DN);
-        if (filled == null || bindName == null || bindName.isBlank()) {
+        Variables variables = Variables.ofLogin(user, null);
+        String expandedDn = loginSettings.dnPattern().expand(variables::get, Syntax.DN);
+        String bindName = loginSettings.bindPattern().expand(variables::get, Syntax.DN);
+        if (expandedDn == null || bindName == null || bindName.isBlank()) {
             return refused("the name is not of the form DOMAIN\\user, which the pattern needs");
         }
-        Identity otherBind = logins.otherBind();
+        Identity otherBind = loginSettings.otherBind();
         if (password == null) {
             return otherBind == null
                     ? refused("a login without a password needs auth_ldap.other_bind")
-                    : logIn(new LoginAttempt(user, filled, otherBind, notes));
+                    : logIn(new LoginAttempt(user, expandedDn, otherBind, notes));
         }
         // Servers take a bind without a password for an anonymous one, and some end a password at its first NUL.
         if (password.length == 0 || password[0] == 0) {
             return refused("the password is empty");
-        } else if (password.length > PASSWORD_BYTES_MAX) {
-            return refused("the password has more than " + PASSWORD_BYTES_MAX + " bytes");
+        } else if (password.length > MAX_PASSWORD_BYTES) {
+            return refused("the password has more than " + MAX_PASSWORD_BYTES + " bytes");
         }
-        return logIn(new LoginAttempt(user, filled, Identity.user(bindName, password), notes));
+        return logIn(new LoginAttempt(user, expandedDn, Identity.user(bindName, password), notes));
     }
 
     private static CompletionStage<LoginResult> refused(String reason) {
@@ -74,10 +74,10 @@ final class LdapBackend implements AuthBackend {
     }
 
     /**
-     * @param filled the result of {@code user_dn_pattern}
+     * @param expandedDn the result of {@code user_dn_pattern}
      * @param identity the user, or the account for queries if a certificate has proven the name
      */
-    private record LoginAttempt(String user, String filled, Identity identity, Consumer<String> notes) {}
+    private record LoginAttempt(String user, String expandedDn, Identity identity, Consumer<String> notes) {}
 
     private CompletionStage<LoginResult> logIn(LoginAttempt login) {
         return servers.submit(request -> {
@@ -90,66 +90,74 @@ final class LdapBackend implements AuthBackend {
     }
 
     private LoginResult logIn(LoginAttempt login, Request request) throws RejectedException {
-        Lookup lookup = logins.lookup();
-        Identity searcher = lookup == null ? null : lookup.account();
+        Lookup lookup = loginSettings.lookup();
+        Identity searchAccount = lookup == null ? null : lookup.account();
         // As in RabbitMQ, a login by certificate skips the lookup before the bind.
-        if (lookup != null && searcher != null && login.identity().isUser()) {
+        if (lookup != null && searchAccount != null && login.identity().isUser()) {
             String dn = request.call(
-                    Purpose.SEARCH, searcher, connection -> find(lookup, login.filled(), connection, login.notes()));
-            return bind(login, new Identity(dn, login.identity().password(), null), any -> dn, request);
+                    Purpose.SEARCH,
+                    searchAccount,
+                    connection -> findUserDn(lookup, login.expandedDn(), connection, login.notes()));
+            return bind(login, new Identity(dn, login.identity().password(), null), ignored -> dn, request);
         }
         return bind(
                 login,
                 login.identity(),
-                connection -> lookup != null && searcher == null
-                        ? find(lookup, login.filled(), connection, login.notes())
-                        : login.filled(),
+                connection -> lookup != null && searchAccount == null
+                        ? findUserDn(lookup, login.expandedDn(), connection, login.notes())
+                        : login.expandedDn(),
                 request);
     }
 
-    private LoginResult bind(LoginAttempt login, Identity as, ServerPool.LdapOperation<String> dn, Request request)
+    private LoginResult bind(
+            LoginAttempt login, Identity bindIdentity, ServerPool.LdapOperation<String> dnResolver, Request request)
             throws RejectedException {
-        Identity otherBind = logins.otherBind();
-        ServerPool.LdapOperation<String> bound = connection -> {
-            login.notes().accept(as.isUser() ? "bound as " + as : "no password to check");
-            return dn.on(connection);
+        Identity otherBind = loginSettings.otherBind();
+        ServerPool.LdapOperation<String> afterBind = connection -> {
+            login.notes().accept(bindIdentity.isUser() ? "bound as " + bindIdentity : "no password to check");
+            return dnResolver.execute(connection);
         };
-        if (otherBind == null || !as.isUser()) {
-            return request.call(Purpose.LOGIN, as, connection -> accept(login, bound.on(connection), connection));
+        if (otherBind == null || !bindIdentity.isUser()) {
+            return request.call(
+                    Purpose.LOGIN,
+                    bindIdentity,
+                    connection -> createAccount(login, afterBind.execute(connection), connection));
         }
-        String found = request.call(Purpose.LOGIN, as, bound);
-        return request.call(Purpose.SEARCH, otherBind, connection -> accept(login, found, connection));
+        String userDn = request.call(Purpose.LOGIN, bindIdentity, afterBind);
+        return request.call(Purpose.SEARCH, otherBind, connection -> createAccount(login, userDn, connection));
     }
 
     /** Without exactly one entry, RabbitMQ takes the searched value for the DN, and so users can also log in with their DN. */
-    private static String find(Lookup lookup, String value, Directory directory, Consumer<String> notes) {
-        Directory.SearchMatches found;
+    private static String findUserDn(Lookup lookup, String value, Directory directory, Consumer<String> notes) {
+        Directory.SearchMatches searchMatches;
         try {
-            found = directory.search(lookup.base(), Directory.Depth.SUBTREE, lookup.attribute(), List.of(value));
+            searchMatches =
+                    directory.search(lookup.base(), Directory.Depth.SUBTREE, lookup.attribute(), List.of(value));
         } catch (RejectedException e) {
             // This is the operator's to mend, and says nothing about a password.
             throw ServerPool.unavailable("the search in auth_ldap.dn_lookup_base failed: " + e.reason());
         }
-        if (found.isComplete() && found.dns().size() == 1) {
-            return found.dns().get(0);
+        if (searchMatches.isComplete() && searchMatches.dns().size() == 1) {
+            return searchMatches.dns().get(0);
         }
-        notes.accept(found.dns().size() + " entries in " + lookup.base() + " have " + lookup.attribute() + "=" + value);
+        notes.accept(searchMatches.dns().size() + " entries in " + lookup.base() + " have " + lookup.attribute() + "="
+                + value);
         return value;
     }
 
-    private LoginResult accept(LoginAttempt login, String dn, Directory directory) {
+    private LoginResult createAccount(LoginAttempt login, String dn, Directory directory) {
         login.notes().accept("the DN is " + dn);
-        QueryContext evaluation = new QueryContext(Variables.ofLogin(login.user(), dn), directory, login.notes());
+        QueryContext context = new QueryContext(Variables.ofLogin(login.user(), dn), directory, login.notes());
         List<String> tags = new ArrayList<>();
-        for (Map.Entry<String, Query> each : queries.tags().entrySet()) {
-            Outcome outcome = each.getValue().evaluate(evaluation);
+        for (Map.Entry<String, Query> entry : queries.tags().entrySet()) {
+            Outcome outcome = entry.getValue().evaluate(context);
             if (outcome == Outcome.ABORTED) {
-                return new LoginResult.Refused("the query for the tag " + each.getKey() + " has failed");
+                return new LoginResult.Refused("the query for the tag " + entry.getKey() + " has failed");
             } else if (outcome == Outcome.YES) {
-                tags.add(each.getKey());
+                tags.add(entry.getKey());
             }
         }
-        boolean needsPassword = logins.otherBind() == null && queries.accessUsesDirectory();
+        boolean needsPassword = loginSettings.otherBind() == null && queries.accessUsesDirectory();
         return new LoginResult.Accepted(new Account(
                 new UserName(login.user()),
                 tags,
@@ -158,38 +166,39 @@ final class LdapBackend implements AuthBackend {
     }
 
     @Override
-    public Authorizer rights(Account account) {
+    public Authorizer authorizerFor(Account account) {
         List<String> state = account.state();
-        Identity own = state.size() > 1 ? new Identity(state.get(0), state.get(1), null) : null;
-        Identity otherBind = logins.otherBind();
+        Identity userIdentity = state.size() > 1 ? new Identity(state.get(0), state.get(1), null) : null;
+        Identity otherBind = loginSettings.otherBind();
         return new LdapAuthorizer(
-                account.name().value(), state.get(0), otherBind == null ? own : otherBind, queries, servers);
+                account.name().value(), state.get(0), otherBind == null ? userIdentity : otherBind, queries, servers);
     }
 
     /** It also tries the service accounts and the lookup, without which nobody logs in. */
     @Override
     public CompletionStage<Void> probe() {
-        return servers.submit(this::tryAccounts).thenAccept(any -> {});
+        return servers.submit(this::verifyServiceAccounts).thenAccept(ignored -> {});
     }
 
-    private boolean tryAccounts(Request request) {
-        Lookup lookup = logins.lookup();
-        Identity searcher = lookup == null ? null : lookup.account();
-        Identity otherBind = logins.otherBind();
-        Identity first = searcher != null ? searcher : otherBind != null ? otherBind : Identity.ANONYMOUS;
+    private boolean verifyServiceAccounts(Request request) {
+        Lookup lookup = loginSettings.lookup();
+        Identity searchAccount = lookup == null ? null : lookup.account();
+        Identity otherBind = loginSettings.otherBind();
+        Identity firstAccount =
+                searchAccount != null ? searchAccount : otherBind != null ? otherBind : Identity.ANONYMOUS;
         try {
-            request.call(Purpose.PROBE, first, connection -> {
-                if (lookup != null && searcher != null) {
-                    find(lookup, "leveret-probe", connection, note -> {});
+            request.call(Purpose.PROBE, firstAccount, connection -> {
+                if (lookup != null && searchAccount != null) {
+                    findUserDn(lookup, "leveret-probe", connection, note -> {});
                 }
                 return true;
             });
-            if (otherBind != null && !otherBind.bindsLike(first)) {
+            if (otherBind != null && !otherBind.hasSameCredentials(firstAccount)) {
                 request.call(Purpose.LOGIN, otherBind, connection -> true);
             }
-            String groups = queries.groupBase();
-            if (otherBind != null && groups != null) {
-                request.call(Purpose.SEARCH, otherBind, connection -> searchGroups(groups, connection));
+            String groupBase = queries.groupBase();
+            if (otherBind != null && groupBase != null) {
+                request.call(Purpose.SEARCH, otherBind, connection -> verifyGroupBase(groupBase, connection));
             }
             return true;
         } catch (RejectedException e) {
@@ -198,7 +207,7 @@ final class LdapBackend implements AuthBackend {
     }
 
     /** To a query, a wrong base only says that nobody is a member. */
-    private static Directory.SearchMatches searchGroups(String base, Directory directory) {
+    private static Directory.SearchMatches verifyGroupBase(String base, Directory directory) {
         try {
             return directory.search(base, Directory.Depth.BASE, "objectClass", List.of("top"));
         } catch (RejectedException e) {

@@ -11,8 +11,8 @@ import java.util.Set;
  * @param isComplete false if a limit has ended the search
  */
 record NestedGroups(Set<String> dns, boolean isComplete) {
-    static final int LEVELS_MAX = 16;
-    static final int GROUPS_MAX = 2_000;
+    static final int MAX_LEVELS = 16;
+    static final int MAX_GROUPS = 2_000;
 
     /** A user of a large directory is in hundreds of groups, and a round trip for each would take seconds. */
     private static final int MEMBERS_PER_SEARCH = 50;
@@ -20,23 +20,23 @@ record NestedGroups(Set<String> dns, boolean isComplete) {
     /** Where groups are, and which attribute lists their members. */
     record Search(String base, Directory.Depth depth, String attribute) {}
 
-    static NestedGroups of(String userDn, Search search, Directory directory) throws RejectedException {
+    static NestedGroups resolve(String userDn, Search search, Directory directory) throws RejectedException {
         Set<String> groups = new LinkedHashSet<>();
         boolean isComplete = true;
         List<String> members = List.of(userDn);
-        for (int level = 0; level < LEVELS_MAX && !members.isEmpty(); level++) {
+        for (int level = 0; level < MAX_LEVELS && !members.isEmpty(); level++) {
             List<String> parents = new ArrayList<>();
             for (int from = 0; from < members.size(); from += MEMBERS_PER_SEARCH) {
-                List<String> some = members.subList(from, Math.min(members.size(), from + MEMBERS_PER_SEARCH));
-                Directory.SearchMatches found =
-                        directory.search(search.base(), search.depth(), search.attribute(), some);
-                isComplete &= found.isComplete();
-                for (String each : found.dns()) {
-                    if (groups.add(each)) {
-                        parents.add(each);
+                List<String> batch = members.subList(from, Math.min(members.size(), from + MEMBERS_PER_SEARCH));
+                Directory.SearchMatches searchMatches =
+                        directory.search(search.base(), search.depth(), search.attribute(), batch);
+                isComplete &= searchMatches.isComplete();
+                for (String groupDn : searchMatches.dns()) {
+                    if (groups.add(groupDn)) {
+                        parents.add(groupDn);
                     }
                 }
-                if (groups.size() > GROUPS_MAX) {
+                if (groups.size() > MAX_GROUPS) {
                     return new NestedGroups(groups, false);
                 }
             }

@@ -23,15 +23,15 @@ public final class Queries {
      */
     public Queries(String vhost, String resource, String topic, String tags, @Nullable String groupBase) {
         QueryParser parser = new QueryParser(groupBase);
-        this.vhost = read("vhost_access_query", vhost, parser::query);
-        this.resource = read("resource_access_query", resource, parser::query);
-        this.topic = read("topic_access_query", topic, parser::query);
+        this.vhost = parseSetting("vhost_access_query", vhost, parser::parseQuery);
+        this.resource = parseSetting("resource_access_query", resource, parser::parseQuery);
+        this.topic = parseSetting("topic_access_query", topic, parser::parseQuery);
         this.accessUsesDirectory = parser.usesDirectory();
-        this.tags = read("tag_queries", tags, parser::tags);
+        this.tags = parseSetting("tag_queries", tags, parser::parseTags);
         this.groupBase = parser.usesGroupBase() ? groupBase : null;
     }
 
-    private static <T> T read(String key, String source, Function<ErlangTerm, T> parser) {
+    private static <T> T parseSetting(String key, String source, Function<ErlangTerm, T> parser) {
         try {
             return parser.apply(ErlangTerm.parse(source));
         } catch (IllegalArgumentException e) {
@@ -39,8 +39,8 @@ public final class Queries {
         }
     }
 
-    Query of(AccessCheck question) {
-        return switch (question.kind()) {
+    Query queryFor(AccessCheck accessCheck) {
+        return switch (accessCheck.kind()) {
             case VHOST -> vhost;
             case TOPIC -> topic;
             default -> resource;

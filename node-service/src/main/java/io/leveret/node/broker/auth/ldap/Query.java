@@ -10,99 +10,103 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** A query of RabbitMQ's LDAP plugin. Its parts are evaluated from left to right, until one decides. Any thread. */
 interface Query {
-    Outcome evaluate(QueryContext at);
+    Outcome evaluate(QueryContext context);
 
     /** A string or an attribute. */
     interface Operand {
-        OperandValues texts(QueryContext at, Syntax syntax);
+        OperandValues resolve(QueryContext context, Syntax syntax);
     }
 
     record Case(Variable variable, String value, Query query) {}
 
     record For(List<Case> cases) implements Query {
         @Override
-        public Outcome evaluate(QueryContext at) {
+        public Outcome evaluate(QueryContext context) {
             for (Case each : cases) {
-                String value = at.value(each.variable());
+                String value = context.value(each.variable());
                 if (value == null) {
-                    return at.lacksValue(each.variable());
+                    return context.unsetVariable(each.variable());
                 } else if (value.equals(each.value())) {
-                    return each.query().evaluate(at);
+                    return each.query().evaluate(context);
                 }
             }
-            return at.noted(Outcome.ERROR, "no case of a 'for' applies");
+            return context.withNote(Outcome.ERROR, "no case of a 'for' applies");
         }
     }
 
     record Not(Query query) implements Query {
         @Override
-        public Outcome evaluate(QueryContext at) {
-            Outcome inner = query.evaluate(at);
+        public Outcome evaluate(QueryContext context) {
+            Outcome inner = query.evaluate(context);
             return switch (inner) {
                 case YES -> Outcome.NO;
                 case NO -> Outcome.YES;
-                case ERROR -> at.noted(Outcome.ABORTED, "an error inside 'not' refuses the whole query");
+                case ERROR -> context.withNote(Outcome.ABORTED, "an error inside 'not' refuses the whole query");
                 default -> inner;
             };
         }
     }
 
-    record And(List<Query> parts) implements Query {
+    record And(List<Query> subqueries) implements Query {
         @Override
-        public Outcome evaluate(QueryContext at) {
-            for (Query each : parts) {
-                Outcome part = each.evaluate(at);
-                if (part != Outcome.YES) {
-                    return part;
+        public Outcome evaluate(QueryContext context) {
+            for (Query query : subqueries) {
+                Outcome outcome = query.evaluate(context);
+                if (outcome != Outcome.YES) {
+                    return outcome;
                 }
             }
             return Outcome.YES;
         }
     }
 
-    record Or(List<Query> parts) implements Query {
+    record Or(List<Query> subqueries) implements Query {
         @Override
-        public Outcome evaluate(QueryContext at) {
-            Outcome otherwise = Outcome.NO;
-            for (Query each : parts) {
-                Outcome part = each.evaluate(at);
-                if (part == Outcome.ERROR) {
-                    otherwise = part;
-                } else if (part != Outcome.NO) {
-                    return part;
+        public Outcome evaluate(QueryContext context) {
+            Outcome fallback = Outcome.NO;
+            for (Query query : subqueries) {
+                Outcome outcome = query.evaluate(context);
+                if (outcome == Outcome.ERROR) {
+                    fallback = outcome;
+                } else if (outcome != Outcome.NO) {
+                    return outcome;
                 }
             }
-            return otherwise;
+            return fallback;
         }
     }
 
     /** A single value also equals an attribute that has it among others. */
     record Equals(Operand left, Operand right) implements Query {
         @Override
-        public Outcome evaluate(QueryContext at) {
-            OperandValues first = left.texts(at, Syntax.TEXT);
+        public Outcome evaluate(QueryContext context) {
+            OperandValues first = left.resolve(context, Syntax.TEXT);
             if (first.failure() != null) {
                 return first.failure();
             }
-            OperandValues second = right.texts(at, Syntax.TEXT);
+            OperandValues second = right.resolve(context, Syntax.TEXT);
             if (second.failure() != null) {
                 return second.failure();
             }
-            List<String> a = first.values();
-            List<String> b = second.values();
+            List<String> leftValues = first.values();
+            List<String> rightValues = second.values();
             return Outcome.of(
-                    a.size() == 1 ? b.containsAll(a) : b.size() == 1 ? a.containsAll(b) : !a.isEmpty() && a.equals(b));
+                    leftValues.size() == 1
+                            ? rightValues.containsAll(leftValues)
+                            : rightValues.size() == 1
+                                    ? leftValues.containsAll(rightValues)
+                                    : !leftValues.isEmpty() && leftValues.equals(rightValues));
         }
     }
 
-    /** One side may be an attribute with several values, of which any counts. Bound: {@link #COMPILED_MAX} expressions. */
+    /** One side may be an attribute with several values, of which any counts. Bound: {@link #MAX_CACHED_PATTERNS} expressions. */
     final class Match implements Query {
         /** An expression with a variable is another one for each user. */
-        private static final int COMPILED_MAX = 4_096;
+        private static final int MAX_CACHED_PATTERNS = 4_096;
 
         private final Operand subject;
         private final Operand regex;
-        private final Map<String, BoundedPattern> compiled = new ConcurrentHashMap<>();
+        private final Map<String, BoundedPattern> patternCache = new ConcurrentHashMap<>();
 
         Match(Operand subject, Operand regex) {
             this.subject = subject;
@@ -110,46 +114,46 @@ interface Query {
         }
 
         @Override
-        public Outcome evaluate(QueryContext at) {
-            OperandValues texts = subject.texts(at, Syntax.TEXT);
-            if (texts.failure() != null) {
-                return texts.failure();
+        public Outcome evaluate(QueryContext context) {
+            OperandValues subjects = subject.resolve(context, Syntax.TEXT);
+            if (subjects.failure() != null) {
+                return subjects.failure();
             }
-            OperandValues expressions = regex.texts(at, Syntax.REGEX);
+            OperandValues expressions = regex.resolve(context, Syntax.REGEX);
             if (expressions.failure() != null) {
                 return expressions.failure();
             }
-            if (texts.values().size() > 1 && expressions.values().size() > 1) {
-                return at.noted(Outcome.ERROR, "both sides of a 'match' have several values");
+            if (subjects.values().size() > 1 && expressions.values().size() > 1) {
+                return context.withNote(Outcome.ERROR, "both sides of a 'match' have several values");
             }
             for (String expression : expressions.values()) {
-                for (String text : texts.values()) {
-                    Outcome one = search(expression, text, at);
-                    if (one != Outcome.NO) {
-                        return one;
+                for (String text : subjects.values()) {
+                    Outcome outcome = search(expression, text, context);
+                    if (outcome != Outcome.NO) {
+                        return outcome;
                     }
                 }
             }
             return Outcome.NO;
         }
 
-        private Outcome search(String expression, String text, QueryContext at) {
-            BoundedPattern pattern = compiled.get(expression);
+        private Outcome search(String expression, String text, QueryContext context) {
+            BoundedPattern pattern = patternCache.get(expression);
             if (pattern == null) {
                 try {
                     pattern = BoundedPattern.compile(expression);
                 } catch (IllegalArgumentException e) {
-                    return at.noted(Outcome.ABORTED, "invalid regular expression " + expression);
+                    return context.withNote(Outcome.ABORTED, "invalid regular expression " + expression);
                 }
-                if (compiled.size() >= COMPILED_MAX) {
-                    compiled.clear();
+                if (patternCache.size() >= MAX_CACHED_PATTERNS) {
+                    patternCache.clear();
                 }
-                compiled.put(expression, pattern);
+                patternCache.put(expression, pattern);
             }
             Optional<Boolean> found = pattern.search(text);
             return found.isPresent()
                     ? Outcome.of(found.get())
-                    : at.noted(Outcome.ABORTED, "the regular expression " + expression + " takes too long");
+                    : context.withNote(Outcome.ABORTED, "the regular expression " + expression + " takes too long");
         }
     }
 }

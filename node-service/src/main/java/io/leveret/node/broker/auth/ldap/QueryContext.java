@@ -15,7 +15,7 @@ final class QueryContext {
     private final Variables variables;
     private final @Nullable Directory directory;
     private final Consumer<String> notes;
-    private final Map<NestedGroups.Search, NestedGroups> groups = new HashMap<>();
+    private final Map<NestedGroups.Search, NestedGroups> nestedGroupCache = new HashMap<>();
 
     /**
      * The values of a string or an attribute.
@@ -25,7 +25,7 @@ final class QueryContext {
     record OperandValues(List<String> values, @Nullable Outcome failure) {}
 
     private interface Lookup {
-        Outcome at(String dn, Directory directory) throws RejectedException;
+        Outcome apply(String dn, Directory directory) throws RejectedException;
     }
 
     /** @param directory null for none, so that nothing blocks */
@@ -40,120 +40,124 @@ final class QueryContext {
         return variables.get(variable);
     }
 
-    Outcome noted(Outcome outcome, String note) {
+    Outcome withNote(Outcome outcome, String note) {
         notes.accept(note);
         return outcome;
     }
 
-    /** @param where a variable without a value, or a pattern that has one */
-    Outcome lacksValue(Object where) {
-        return variables.isAnyName() ? Outcome.UNKNOWN : noted(Outcome.ERROR, "a variable has no value in " + where);
+    /** @param source a variable without a value, or a pattern that has one */
+    Outcome unsetVariable(Object source) {
+        return variables.isAnyName()
+                ? Outcome.UNKNOWN
+                : withNote(Outcome.ERROR, "a variable has no value in " + source);
     }
 
-    OperandValues string(Template pattern, Syntax syntax) {
-        String text = pattern.fill(variables::get, syntax);
+    OperandValues resolveString(Template pattern, Syntax syntax) {
+        String text = pattern.expand(variables::get, syntax);
         return text == null
-                ? new OperandValues(List.of(), lacksValue(pattern))
+                ? new OperandValues(List.of(), unsetVariable(pattern))
                 : new OperandValues(List.of(text), null);
     }
 
-    OperandValues attribute(Template entry, String name) {
-        String dn = entry.fill(variables::get, Syntax.DN);
+    OperandValues resolveAttribute(Template entry, String name) {
+        String dn = entry.expand(variables::get, Syntax.DN);
         if (dn == null || directory == null) {
-            return new OperandValues(List.of(), dn == null ? lacksValue(entry) : Outcome.UNKNOWN);
+            return new OperandValues(List.of(), dn == null ? unsetVariable(entry) : Outcome.UNKNOWN);
         }
         try {
             // As in RabbitMQ, an entry below the DN may have the attribute.
             Map<String, List<String>> found = directory.read(dn, Directory.Depth.SUBTREE, name);
             if (!found.isEmpty() && !found.containsKey(name)) {
                 return new OperandValues(
-                        List.of(), misspelt(name, found.keySet().iterator().next()));
+                        List.of(),
+                        spellingMismatch(name, found.keySet().iterator().next()));
             }
             List<String> values = found.getOrDefault(name, List.of());
             // The attribute could be a secret, so a note never has its values.
             notes.accept(dn + " has " + values.size() + " values of " + name);
             return new OperandValues(values, null);
         } catch (RejectedException e) {
-            return new OperandValues(List.of(), failed(dn, e));
+            return new OperandValues(List.of(), searchError(dn, e));
         }
     }
 
-    Outcome exists(Template entry) {
-        return ask(entry, (dn, server) -> {
+    Outcome checkExists(Template entry) {
+        return lookUp(entry, (dn, server) -> {
             server.read(dn, Directory.Depth.BASE, "objectClass");
-            return noted(Outcome.YES, dn + " exists");
+            return withNote(Outcome.YES, dn + " exists");
         });
     }
 
-    Outcome isInGroup(Template group, String attribute) {
-        return ask(
+    Outcome checkInGroup(Template group, String attribute) {
+        return lookUp(
                 group,
-                (dn, server) -> membership(
+                (dn, server) -> membershipOutcome(
                         dn,
                         !server.search(dn, Directory.Depth.BASE, attribute, List.of(userDn()))
                                 .dns()
                                 .isEmpty()));
     }
 
-    Outcome isInNestedGroup(Template group, NestedGroups.Search search) {
-        return ask(group, (dn, server) -> {
-            NestedGroups known = groups.get(search);
-            if (known == null) {
-                known = NestedGroups.of(userDn(), search, server);
-                groups.put(search, known);
+    Outcome checkInNestedGroup(Template group, NestedGroups.Search search) {
+        return lookUp(group, (dn, server) -> {
+            NestedGroups nestedGroups = nestedGroupCache.get(search);
+            if (nestedGroups == null) {
+                nestedGroups = NestedGroups.resolve(userDn(), search, server);
+                nestedGroupCache.put(search, nestedGroups);
             }
-            return isAmong(dn, known);
+            return checkMembership(dn, nestedGroups);
         });
     }
 
-    private Outcome isAmong(String dn, NestedGroups known) {
-        if (known.dns().contains(dn)) {
-            return membership(dn, true);
+    private Outcome checkMembership(String dn, NestedGroups nestedGroups) {
+        if (nestedGroups.dns().contains(dn)) {
+            return membershipOutcome(dn, true);
         }
-        for (String each : known.dns()) {
-            if (isSameEntry(dn, each)) {
-                return misspelt(dn, each);
+        for (String groupDn : nestedGroups.dns()) {
+            if (isSameEntry(dn, groupDn)) {
+                return spellingMismatch(dn, groupDn);
             }
         }
-        return known.isComplete()
-                ? membership(dn, false)
-                : noted(
+        return nestedGroups.isComplete()
+                ? membershipOutcome(dn, false)
+                : withNote(
                         Outcome.ERROR,
-                        "the search for " + dn + " reached the server's size limit, " + NestedGroups.GROUPS_MAX
-                                + " groups or " + NestedGroups.LEVELS_MAX + " levels");
+                        "the search for " + dn + " reached the server's size limit, " + NestedGroups.MAX_GROUPS
+                                + " groups or " + NestedGroups.MAX_LEVELS + " levels");
     }
 
     private static boolean isSameEntry(String dn, String other) {
         try {
             return DN.equals(dn, other);
-        } catch (LDAPException noDn) {
+        } catch (LDAPException invalidDn) {
             return false;
         }
     }
 
     /** RabbitMQ compares these as strings. A match would allow more than it does, and so would "no" inside a {@code not}. */
-    private Outcome misspelt(String written, String stored) {
-        return noted(Outcome.ERROR, "the query has " + written + ", but must spell it as the server does: " + stored);
+    private Outcome spellingMismatch(String queryName, String serverName) {
+        return withNote(
+                Outcome.ERROR, "the query has " + queryName + ", but must spell it as the server does: " + serverName);
     }
 
-    private Outcome membership(String group, boolean isMember) {
-        return noted(Outcome.of(isMember), (isMember ? "member of " : "not a member of ") + group);
+    private Outcome membershipOutcome(String group, boolean isMember) {
+        return withNote(Outcome.of(isMember), (isMember ? "member of " : "not a member of ") + group);
     }
 
-    private Outcome ask(Template entry, Lookup lookup) {
-        String dn = entry.fill(variables::get, Syntax.DN);
+    private Outcome lookUp(Template entry, Lookup lookup) {
+        String dn = entry.expand(variables::get, Syntax.DN);
         if (dn == null || directory == null) {
-            return dn == null ? lacksValue(entry) : Outcome.UNKNOWN;
+            return dn == null ? unsetVariable(entry) : Outcome.UNKNOWN;
         }
         try {
-            return lookup.at(dn, directory);
+            return lookup.apply(dn, directory);
         } catch (RejectedException e) {
-            return failed(dn, e);
+            return searchError(dn, e);
         }
     }
 
-    private Outcome failed(String dn, RejectedException e) {
-        return noted(Outcome.ERROR, "the search for " + dn + " failed: " + e.reason());
+    private Outcome searchError(String dn, RejectedException e) {
+        return withNote(Outcome.ERROR, "the search for " + dn + " failed: " + e.reason());
     }
 
     private String userDn() {

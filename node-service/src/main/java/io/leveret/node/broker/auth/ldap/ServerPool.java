@@ -24,21 +24,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The servers, their idle connections, and the threads that wait for them. A server that has failed is tried last until a probe
- * reaches it, so only the probe pays for its timeout. Any thread. Bound: {@link #WAITING_MAX} requests.
+ * reaches it, so only the probe pays for its timeout. Any thread. Bound: {@link #MAX_QUEUED_REQUESTS} requests.
  */
 final class ServerPool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerPool.class);
 
     /** Enough for the clients of a failed node. */
-    static final int WAITING_MAX = 4_096;
+    static final int MAX_QUEUED_REQUESTS = 4_096;
 
     /** A connection stays bound when the password changes or the account is disabled. */
-    static final Duration BIND_VALID = Duration.ofSeconds(30);
+    static final Duration MAX_BIND_AGE = Duration.ofSeconds(30);
 
     private final ServerSettings settings;
     private final LongSupplier clock;
     private final Connector connector;
-    private final ServiceAccountBinder serviceBinds;
+    private final ServiceAccountBinder serviceBinder;
     private final List<Server> servers;
     private final WorkerPool workers;
     private volatile boolean isClosed;
@@ -53,7 +53,7 @@ final class ServerPool implements AutoCloseable {
     }
 
     interface LdapOperation<T> {
-        T on(Connection connection) throws RejectedException;
+        T execute(Connection connection) throws RejectedException;
     }
 
     private record PooledConnection(Connection connection, long boundAt, long usedAt) {}
@@ -62,9 +62,9 @@ final class ServerPool implements AutoCloseable {
         this.settings = settings;
         this.clock = currentTimeMillis;
         this.connector = new Connector(settings);
-        this.serviceBinds = new ServiceAccountBinder(currentTimeMillis);
+        this.serviceBinder = new ServiceAccountBinder(currentTimeMillis);
         this.servers = settings.hosts().stream().map(Server::new).toList();
-        this.workers = new WorkerPool("ldap", settings.poolSize(), WAITING_MAX);
+        this.workers = new WorkerPool("ldap", settings.poolSize(), MAX_QUEUED_REQUESTS);
     }
 
     Duration timeout() {
@@ -78,7 +78,7 @@ final class ServerPool implements AutoCloseable {
             return CompletableFuture.supplyAsync(() -> task.apply(request), workers);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
-                    unavailable(isClosed ? "the node is stopping" : WAITING_MAX + " requests are waiting"));
+                    unavailable(isClosed ? "the node is stopping" : MAX_QUEUED_REQUESTS + " requests are waiting"));
         }
     }
 
@@ -106,18 +106,18 @@ final class ServerPool implements AutoCloseable {
          *
          * @throws BackendUnavailableException with the failure of each server, or at once for a service account's wrong password
          */
-        <T> T call(Purpose purpose, Identity as, LdapOperation<T> work) throws RejectedException {
-            if (as.isService()) {
-                serviceBinds.check(as);
+        <T> T call(Purpose purpose, Identity bindIdentity, LdapOperation<T> operation) throws RejectedException {
+            if (bindIdentity.isService()) {
+                serviceBinder.checkBackoff(bindIdentity);
             }
-            Deque<Server> untried = inOrder(purpose);
+            Deque<Server> untried = orderServers(purpose);
             Set<Server> retried = new HashSet<>();
             Map<Server, String> failures = new LinkedHashMap<>();
             while (!untried.isEmpty() && clock.getAsLong() < deadline) {
                 Server server = untried.removeFirst();
-                PooledConnection idle = retried.contains(server) ? null : server.take(as);
+                PooledConnection idle = retried.contains(server) ? null : server.acquire(bindIdentity);
                 try {
-                    return attempt(server, idle, purpose, as, work);
+                    return attempt(server, idle, purpose, bindIdentity, operation);
                 } catch (ServerFailedException e) {
                     failures.put(server, server + ": " + e.getMessage());
                     server.closeIdle();
@@ -138,45 +138,51 @@ final class ServerPool implements AutoCloseable {
                             : String.join("; ", failures.values()));
         }
 
-        private Deque<Server> inOrder(Purpose purpose) {
+        private Deque<Server> orderServers(Purpose purpose) {
             Deque<Server> order = new ArrayDeque<>();
             List<Server> failed = new ArrayList<>();
-            for (Server each : servers) {
-                each.closeExpired();
-                (each.hasFailed() && purpose != Purpose.PROBE ? failed : order).add(each);
+            for (Server server : servers) {
+                server.closeExpired();
+                (server.hasFailed() && purpose != Purpose.PROBE ? failed : order).add(server);
             }
             order.addAll(failed);
             return order;
         }
 
         private <T> T attempt(
-                Server server, @Nullable PooledConnection idle, Purpose purpose, Identity as, LdapOperation<T> work)
+                Server server,
+                @Nullable PooledConnection idle,
+                Purpose purpose,
+                Identity bindIdentity,
+                LdapOperation<T> operation)
                 throws RejectedException {
             Connection connection = idle == null ? connector.open(server.host) : idle.connection();
             long boundAt = idle == null ? clock.getAsLong() : idle.boundAt();
             boolean isUsable = false;
             try {
-                if (purpose != Purpose.SEARCH || !connection.identity().bindsLike(as) || isOlder(boundAt, BIND_VALID)) {
+                if (purpose != Purpose.SEARCH
+                        || !connection.identity().hasSameCredentials(bindIdentity)
+                        || isOlderThan(boundAt, MAX_BIND_AGE)) {
                     boundAt = clock.getAsLong();
-                    if (as.isService()) {
-                        serviceBinds.bind(connection, server.host, as);
+                    if (bindIdentity.isService()) {
+                        serviceBinder.bind(connection, server.host, bindIdentity);
                     } else {
-                        connection.bind(as);
+                        connection.bind(bindIdentity);
                     }
                 }
-                T result = work.on(connection);
+                T result = operation.execute(connection);
                 isUsable = true;
                 return result;
             } catch (RejectedException e) {
                 isUsable = true;
                 throw e;
             } catch (ServerFailedException e) {
-                connector.tryLast(connection.address());
+                connector.markFailed(connection.address());
                 throw e;
             } finally {
                 if (isUsable) {
                     server.setFailure(null);
-                    server.keep(new PooledConnection(connection, boundAt, clock.getAsLong()));
+                    server.release(new PooledConnection(connection, boundAt, clock.getAsLong()));
                 } else {
                     connection.close();
                 }
@@ -185,7 +191,7 @@ final class ServerPool implements AutoCloseable {
     }
 
     /** Also after the clock was set back. */
-    private boolean isOlder(long time, Duration age) {
+    private boolean isOlderThan(long time, Duration age) {
         return Math.abs(clock.getAsLong() - time) >= age.toMillis();
     }
 
@@ -202,22 +208,22 @@ final class ServerPool implements AutoCloseable {
         }
 
         /** One that is bound as wanted, or else one that no service account will want again. */
-        synchronized @Nullable PooledConnection take(Identity as) {
+        synchronized @Nullable PooledConnection acquire(Identity bindIdentity) {
             PooledConnection chosen = null;
-            for (PooledConnection each : idle) {
-                Identity bound = each.connection().identity();
-                if (bound.bindsLike(as)) {
-                    chosen = each;
+            for (PooledConnection connection : idle) {
+                Identity boundIdentity = connection.connection().identity();
+                if (boundIdentity.hasSameCredentials(bindIdentity)) {
+                    chosen = connection;
                     break;
-                } else if (chosen == null && (bound.isUser() || bound.equals(Identity.ANONYMOUS))) {
-                    chosen = each;
+                } else if (chosen == null && (boundIdentity.isUser() || boundIdentity.equals(Identity.ANONYMOUS))) {
+                    chosen = connection;
                 }
             }
             idle.remove(chosen);
             return chosen;
         }
 
-        synchronized void keep(PooledConnection pooled) {
+        synchronized void release(PooledConnection pooled) {
             idle.addFirst(pooled);
             closeExpired();
         }
@@ -226,13 +232,13 @@ final class ServerPool implements AutoCloseable {
             while (!idle.isEmpty()
                     && (isClosed
                             || idle.size() > settings.poolSize()
-                            || isOlder(idle.getLast().usedAt(), settings.idleTimeout()))) {
+                            || isOlderThan(idle.getLast().usedAt(), settings.idleTimeout()))) {
                 idle.removeLast().connection().close();
             }
         }
 
         synchronized void closeIdle() {
-            idle.forEach(each -> each.connection().close());
+            idle.forEach(connection -> connection.connection().close());
             idle.clear();
         }
 

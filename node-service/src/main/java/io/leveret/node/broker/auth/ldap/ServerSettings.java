@@ -17,25 +17,25 @@ import org.jspecify.annotations.Nullable;
 public record ServerSettings(
         List<String> hosts, int port, @Nullable Tls tls, Duration timeout, Duration idleTimeout, int poolSize) {
 
-    /** With {@link #SLACK}, a client hears of an outage before its handshake times out after 10 seconds. */
-    private static final Duration ALL_ATTEMPTS = Duration.ofSeconds(8);
+    /** With {@link #TIMEOUT_MARGIN}, a client hears of an outage before its handshake times out after 10 seconds. */
+    private static final Duration DEFAULT_TOTAL_TIMEOUT = Duration.ofSeconds(8);
 
-    private static final Duration SLACK = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(1);
 
     /** @param allowsWildcards whether a certificate for {@code *.example.com} counts */
     public record Tls(ClientTls client, boolean isStartTls, List<String> versions, boolean allowsWildcards) {}
 
-    public static Duration defaultTimeout(int servers) {
-        return Duration.ofMillis(ALL_ATTEMPTS.toMillis() / attempts(servers));
+    public static Duration defaultTimeout(int serverCount) {
+        return Duration.ofMillis(DEFAULT_TOTAL_TIMEOUT.toMillis() / attempts(serverCount));
     }
 
     /** The time for a login or check. */
     Duration overallTimeout() {
-        return timeout.multipliedBy(attempts(hosts.size())).plus(SLACK);
+        return timeout.multipliedBy(attempts(hosts.size())).plus(TIMEOUT_MARGIN);
     }
 
     /** A firewall may have dropped a pooled connection, so a request can time out once more than there are servers. */
-    private static int attempts(int servers) {
-        return servers + 1;
+    private static int attempts(int serverCount) {
+        return serverCount + 1;
     }
 }

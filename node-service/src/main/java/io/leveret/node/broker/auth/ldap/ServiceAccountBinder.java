@@ -14,13 +14,13 @@ import java.util.function.LongSupplier;
  * Any thread. Bound: the two configured accounts.
  */
 final class ServiceAccountBinder {
-    static final Duration PAUSE = Duration.ofMinutes(1);
+    static final Duration BACKOFF = Duration.ofMinutes(1);
 
     private final LongSupplier clock;
     /** By name and password, because the two settings often name one account. */
     private final Map<List<String>, Refusal> refusals = new ConcurrentHashMap<>();
     /** By host, name and password. */
-    private final Map<List<String>, CompletableFuture<Boolean>> running = new ConcurrentHashMap<>();
+    private final Map<List<String>, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
 
     private record Refusal(String reason, long atMillis) {}
 
@@ -29,23 +29,23 @@ final class ServiceAccountBinder {
     }
 
     /** @throws BackendUnavailableException during the pause after a refusal of this account */
-    void check(Identity account) {
-        Refusal last = refusals.get(List.of(account.name(), account.password()));
-        if (last != null && Math.abs(clock.getAsLong() - last.atMillis()) < PAUSE.toMillis()) {
-            throw new BackendUnavailableException(AuthBackend.LDAP, last.reason());
+    void checkBackoff(Identity account) {
+        Refusal lastRefusal = refusals.get(List.of(account.name(), account.password()));
+        if (lastRefusal != null && Math.abs(clock.getAsLong() - lastRefusal.atMillis()) < BACKOFF.toMillis()) {
+            throw new BackendUnavailableException(AuthBackend.LDAP, lastRefusal.reason());
         }
     }
 
     /** Blocks. Of concurrent binds, one goes ahead, so that a burst of logins tries a wrong password once. */
     void bind(Connection connection, String host, Identity account) {
         List<String> key = List.of(host, account.name(), account.password());
-        CompletableFuture<Boolean> own = new CompletableFuture<>();
-        CompletableFuture<Boolean> ahead = running.putIfAbsent(key, own);
+        CompletableFuture<Boolean> thisBind = new CompletableFuture<>();
+        CompletableFuture<Boolean> earlierBind = inFlight.putIfAbsent(key, thisBind);
         try {
-            if (ahead != null) {
-                ahead.join();
+            if (earlierBind != null) {
+                earlierBind.join();
             }
-            check(account);
+            checkBackoff(account);
             connection.bind(account);
         } catch (RejectedException e) {
             String reason = "the bind of " + account.setting() + " failed: " + e.reason();
@@ -53,12 +53,13 @@ final class ServiceAccountBinder {
                 throw new ServerFailedException(reason, false);
             }
             Refusal refusal = new Refusal(
-                    host + ": " + reason + ". It is tried again after " + PAUSE.toSeconds() + " s", clock.getAsLong());
+                    host + ": " + reason + ". It is tried again after " + BACKOFF.toSeconds() + " s",
+                    clock.getAsLong());
             refusals.put(List.of(account.name(), account.password()), refusal);
             throw new BackendUnavailableException(AuthBackend.LDAP, refusal.reason());
         } finally {
-            running.remove(key, own);
-            own.complete(true);
+            inFlight.remove(key, thisBind);
+            thisBind.complete(true);
         }
     }
 }

@@ -28,12 +28,12 @@ public final class Template {
     /** @throws IllegalArgumentException when it names an unknown variable */
     Template(String source) {
         this.source = source;
-        Matcher found = VARIABLE.matcher(source);
+        Matcher matcher = VARIABLE.matcher(source);
         int end = 0;
-        while (found.find()) {
-            literals.add(source.substring(end, found.start()));
-            variables.add(Variable.named(found.group(1)));
-            end = found.end();
+        while (matcher.find()) {
+            literals.add(source.substring(end, matcher.start()));
+            variables.add(Variable.fromKey(matcher.group(1)));
+            end = matcher.end();
         }
         literals.add(source.substring(end));
     }
@@ -45,10 +45,10 @@ public final class Template {
      */
     public static Template ofLogin(String source) {
         Template template = new Template(source);
-        for (Variable each : template.variables) {
-            if (each != Variable.USERNAME && each != Variable.AD_DOMAIN && each != Variable.AD_USER) {
+        for (Variable variable : template.variables) {
+            if (variable != Variable.USERNAME && variable != Variable.AD_DOMAIN && variable != Variable.AD_USER) {
                 throw new IllegalArgumentException(
-                        each + " has no value before the login (expected ${username}, ${ad_domain} or ${ad_user})");
+                        variable + " has no value before the login (expected ${username}, ${ad_domain} or ${ad_user})");
             }
         }
         return template;
@@ -56,7 +56,7 @@ public final class Template {
 
     /** Null if a variable has no value. */
     @Nullable
-    String fill(Function<Variable, @Nullable String> values, Syntax syntax) {
+    String expand(Function<Variable, @Nullable String> values, Syntax syntax) {
         if (variables.isEmpty()) {
             return source;
         }
@@ -86,13 +86,13 @@ public final class Template {
         return text.append(literals.get(variables.size())).toString();
     }
 
-    private static boolean endsQuoted(String regex, boolean beginsQuoted) {
-        boolean isQuoted = beginsQuoted;
-        int at = 0;
-        while (at < regex.length()) {
-            boolean isSwitch = regex.startsWith(isQuoted ? "\\E" : "\\Q", at);
-            at += isSwitch || (!isQuoted && regex.charAt(at) == '\\') ? 2 : 1;
-            isQuoted ^= isSwitch;
+    private static boolean endsQuoted(String regex, boolean startsQuoted) {
+        boolean isQuoted = startsQuoted;
+        int index = 0;
+        while (index < regex.length()) {
+            boolean togglesQuoting = regex.startsWith(isQuoted ? "\\E" : "\\Q", index);
+            index += togglesQuoting || (!isQuoted && regex.charAt(index) == '\\') ? 2 : 1;
+            isQuoted ^= togglesQuoting;
         }
         return isQuoted;
     }
@@ -100,24 +100,25 @@ public final class Template {
     /** Unlike {@link Pattern#quote}, this also works in a character class. */
     private static void appendToRegex(String value, StringBuilder text) {
         for (int i = 0; i < value.length(); i++) {
-            char each = value.charAt(i);
-            if (each > ' ' && each <= '~' && each != '_' && !Character.isLetterOrDigit(each)) {
+            char character = value.charAt(i);
+            if (character > ' ' && character <= '~' && character != '_' && !Character.isLetterOrDigit(character)) {
                 text.append('\\');
             }
-            text.append(each);
+            text.append(character);
         }
     }
 
     /** RFC 4514, section 2.4. */
     private static void appendToDn(String value, StringBuilder text) {
         for (int i = 0; i < value.length(); i++) {
-            char each = value.charAt(i);
-            boolean isAtEdge = (i == 0 && (each == '#' || each == ' ')) || (i == value.length() - 1 && each == ' ');
-            if (each < ' ') {
-                text.append("\\%02X".formatted((int) each));
+            char character = value.charAt(i);
+            boolean isSpecialAtEdge =
+                    (i == 0 && (character == '#' || character == ' ')) || (i == value.length() - 1 && character == ' ');
+            if (character < ' ') {
+                text.append("\\%02X".formatted((int) character));
             } else {
-                text.append(isAtEdge || SPECIAL_IN_DN.indexOf(each) >= 0 ? "\\" : "")
-                        .append(each);
+                text.append(isSpecialAtEdge || SPECIAL_IN_DN.indexOf(character) >= 0 ? "\\" : "")
+                        .append(character);
             }
         }
     }

@@ -18,27 +18,27 @@ enum Variable {
     CLIENT_ID("client_id"),
     TOPIC_CLIENT_ID("variable_map.client_id");
 
-    private final String word;
+    private final String key;
 
-    Variable(String word) {
-        this.word = word;
+    Variable(String key) {
+        this.key = key;
     }
 
     /** @throws IllegalArgumentException when there is no such variable */
-    static Variable named(String word) {
+    static Variable fromKey(String key) {
         return Stream.of(values())
-                .filter(each -> each.word.equals(word))
+                .filter(variable -> variable.key.equals(key))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("unknown variable '" + word + "' (expected "
+                .orElseThrow(() -> new IllegalArgumentException("unknown variable '" + key + "' (expected "
                         + Stream.of(values())
                                 .limit(CLIENT_ID.ordinal())
-                                .map(each -> each.word)
+                                .map(variable -> variable.key)
                                 .collect(Collectors.joining(", "))
                         + ")"));
     }
 
     @Override
     public String toString() {
-        return "${" + word + "}";
+        return "${" + key + "}";
     }
 }

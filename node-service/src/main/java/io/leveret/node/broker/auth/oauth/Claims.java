@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the values of a token, which may be of any JSON type. One of another type counts as absent. Pure. */
 final class Claims {
-    private static final int QUOTED_LENGTH_MAX = 200;
+    private static final int MAX_QUOTED_LENGTH = 200;
 
     private Claims() {}
 
@@ -20,7 +20,7 @@ final class Claims {
     }
 
     /** The strings of an array, or the words of a string. */
-    static List<String> words(@Nullable Object value) {
+    static List<String> spaceSeparated(@Nullable Object value) {
         return value instanceof String text
                 ? Stream.of(text.split(" ")).filter(each -> !each.isEmpty()).toList()
                 : strings(value);
@@ -35,8 +35,8 @@ final class Claims {
     }
 
     /** For a message. Anybody can write a token, so the length is limited. */
-    static String quoted(Object value) {
+    static String quote(Object value) {
         String text = value.toString();
-        return "'" + (text.length() > QUOTED_LENGTH_MAX ? text.substring(0, QUOTED_LENGTH_MAX) + "..." : text) + "'";
+        return "'" + (text.length() > MAX_QUOTED_LENGTH ? text.substring(0, MAX_QUOTED_LENGTH) + "..." : text) + "'";
     }
 }

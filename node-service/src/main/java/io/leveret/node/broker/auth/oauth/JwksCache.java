@@ -15,73 +15,75 @@ import org.jspecify.annotations.Nullable;
  */
 final class JwksCache {
     /** So a withdrawn key works for this long. The health probe fetches more often, so logins seldom wait. */
-    static final Duration FRESH_FOR = Duration.ofMinutes(1);
+    static final Duration REFRESH_AFTER = Duration.ofMinutes(1);
     /** How long the keys serve while the provider is down. */
-    static final Duration USABLE_FOR = Duration.ofHours(24);
+    static final Duration EXPIRE_AFTER = Duration.ofHours(24);
     /** Anybody can send an unknown key id, so such ids cause one fetch in this time. */
-    static final Duration PAUSE = Duration.ofSeconds(5);
+    static final Duration MIN_FETCH_INTERVAL = Duration.ofSeconds(5);
 
-    private final Supplier<CompletableFuture<Map<String, SigningKey>>> download;
+    private final Supplier<CompletableFuture<Map<String, SigningKey>>> fetcher;
     private final LongSupplier currentTimeMillis;
 
     private Map<String, SigningKey> keys = Map.of();
     /** The running fetch, or else the last one. */
     private CompletableFuture<?> fetch = CompletableFuture.completedFuture(null);
 
-    private boolean isDown;
+    private boolean isProviderDown;
     private long startedAtMillis;
     private long succeededAtMillis;
-    private long missedAtMillis;
+    private long lastMissMillis;
 
-    JwksCache(Supplier<CompletableFuture<Map<String, SigningKey>>> download, LongSupplier currentTimeMillis) {
-        this.download = download;
+    JwksCache(Supplier<CompletableFuture<Map<String, SigningKey>>> fetcher, LongSupplier currentTimeMillis) {
+        this.fetcher = fetcher;
         this.currentTimeMillis = currentTimeMillis;
     }
 
     /** Empty if the provider has no such key. Fails if it is down, and the key is not known. */
     synchronized CompletionStage<Optional<SigningKey>> find(String id) {
-        Optional<SigningKey> known = usable(id);
-        if (known.isEmpty()) {
+        Optional<SigningKey> cached = cachedKey(id);
+        if (cached.isEmpty()) {
             // A probe just before a rotation must not keep the new key out.
-            if (!isDown && fetch.isDone() && !isWithin(missedAtMillis, PAUSE)) {
-                missedAtMillis = currentTimeMillis.getAsLong();
-                start();
+            if (!isProviderDown && fetch.isDone() && !isWithin(lastMissMillis, MIN_FETCH_INTERVAL)) {
+                lastMissMillis = currentTimeMillis.getAsLong();
+                startFetch();
             }
-            return refresh().thenApply(done -> usable(id));
-        } else if (isWithin(succeededAtMillis, FRESH_FOR)) {
-            return CompletableFuture.completedFuture(known);
+            return refresh().thenApply(ignored -> cachedKey(id));
+        } else if (isWithin(succeededAtMillis, REFRESH_AFTER)) {
+            return CompletableFuture.completedFuture(cached);
         }
         CompletionStage<?> refreshed = refresh();
-        return isDown ? CompletableFuture.completedFuture(known) : refreshed.handle((done, failure) -> usable(id));
+        return isProviderDown
+                ? CompletableFuture.completedFuture(cached)
+                : refreshed.handle((ignored, failure) -> cachedKey(id));
     }
 
     /** Fetches the keys, unless that has just happened. Fails if the provider is down. */
     synchronized CompletableFuture<?> refresh() {
-        if (fetch.isDone() && !isWithin(startedAtMillis, PAUSE)) {
-            start();
+        if (fetch.isDone() && !isWithin(startedAtMillis, MIN_FETCH_INTERVAL)) {
+            startFetch();
         }
         return fetch;
     }
 
-    private void start() {
+    private void startFetch() {
         startedAtMillis = currentTimeMillis.getAsLong();
-        fetch = download.get().whenComplete((fetched, failure) -> keep(fetched));
+        fetch = fetcher.get().whenComplete((fetchedKeys, failure) -> onFetchCompleted(fetchedKeys));
     }
 
-    private synchronized void keep(@Nullable Map<String, SigningKey> fetched) {
-        isDown = fetched == null;
-        if (fetched != null) {
-            keys = fetched;
+    private synchronized void onFetchCompleted(@Nullable Map<String, SigningKey> fetchedKeys) {
+        isProviderDown = fetchedKeys == null;
+        if (fetchedKeys != null) {
+            keys = fetchedKeys;
             succeededAtMillis = currentTimeMillis.getAsLong();
         }
     }
 
-    private synchronized Optional<SigningKey> usable(String id) {
-        return Optional.ofNullable(isWithin(succeededAtMillis, USABLE_FOR) ? keys.get(id) : null);
+    private synchronized Optional<SigningKey> cachedKey(String id) {
+        return Optional.ofNullable(isWithin(succeededAtMillis, EXPIRE_AFTER) ? keys.get(id) : null);
     }
 
     /** A clock that is set back must not stop the fetches. */
-    private boolean isWithin(long sinceMillis, Duration time) {
-        return Math.abs(currentTimeMillis.getAsLong() - sinceMillis) < time.toMillis();
+    private boolean isWithin(long sinceMillis, Duration duration) {
+        return Math.abs(currentTimeMillis.getAsLong() - sinceMillis) < duration.toMillis();
     }
 }

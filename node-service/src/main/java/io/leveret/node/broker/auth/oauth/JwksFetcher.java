@@ -16,36 +16,36 @@ import org.jspecify.annotations.Nullable;
 
 /** Fetches a provider's JWKS, whose URL may come from OpenID Connect discovery. It blocks. One thread at a time. */
 final class JwksFetcher {
-    static final int BODY_BYTES_MAX = 1 << 20;
+    static final int MAX_BODY_BYTES = 1 << 20;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     private final ResourceServer.Provider provider;
     private final WebClient client;
     /** The URL that has worked last time. After a failure it is discovered again, because it may have moved. */
-    private @Nullable WebAddress discovered;
+    private @Nullable WebAddress discoveredAddress;
 
     JwksFetcher(ResourceServer.Provider provider) {
         this.provider = provider;
         this.client = new WebClient(
                 AuthBackend.OAUTH2,
-                provider.tls().forRequests(TlsProtocols.VERSIONS),
+                provider.tls().requestConfigurer(TlsProtocols.VERSIONS),
                 CONNECT_TIMEOUT,
                 READ_TIMEOUT,
-                BODY_BYTES_MAX);
+                MAX_BODY_BYTES);
     }
 
     /** The public signing keys by their ids. */
     Map<String, SigningKey> fetch() {
-        WebAddress known = provider.jwks() == null ? discovered : provider.jwks();
-        discovered = null;
-        WebAddress address = known == null ? discover() : known;
-        if (!(field(address, "keys") instanceof List<?> published)) {
+        WebAddress knownAddress = provider.jwks() == null ? discoveredAddress : provider.jwks();
+        discoveredAddress = null;
+        WebAddress address = knownAddress == null ? discover() : knownAddress;
+        if (!(fetchField(address, "keys") instanceof List<?> publishedKeys)) {
             throw unavailable(address + " did not return a JWKS");
         }
-        discovered = address;
+        discoveredAddress = address;
         Map<String, SigningKey> keys = new HashMap<>();
-        for (Object each : published) {
+        for (Object each : publishedKeys) {
             if (each instanceof Map<?, ?> jwk && jwk.get("kid") instanceof String id && !"enc".equals(jwk.get("use"))) {
                 try {
                     SigningKey key = SigningKey.ofJwk(jwk);
@@ -64,7 +64,7 @@ final class JwksFetcher {
     private WebAddress discover() {
         String issuer = Objects.requireNonNull(provider.issuer()).replaceFirst("/$", "");
         WebAddress address = WebAddress.parse(issuer + "/.well-known/openid-configuration");
-        if (!(field(address, "jwks_uri") instanceof String jwks)) {
+        if (!(fetchField(address, "jwks_uri") instanceof String jwks)) {
             throw unavailable(address + " did not return a discovery document with a jwks_uri");
         }
         try {
@@ -74,7 +74,7 @@ final class JwksFetcher {
         }
     }
 
-    private @Nullable Object field(WebAddress address, String name) {
+    private @Nullable Object fetchField(WebAddress address, String name) {
         WebClient.Response response = client.get(address);
         if (response.status() != 200) {
             throw unavailable("HTTP " + response.status() + " from " + address);

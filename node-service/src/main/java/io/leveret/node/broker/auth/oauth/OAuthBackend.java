@@ -32,21 +32,21 @@ public final class OAuthBackend implements AuthBackend {
 
     private final OAuthSettings settings;
     private final LongSupplier currentTimeMillis;
-    private final BackendWorkers checks = new BackendWorkers(OAUTH2, "auth-tokens", 2);
-    private final BackendWorkers downloads;
-    private final Map<Provider, JwksCache> published = new HashMap<>();
+    private final BackendWorkers validationWorkers = new BackendWorkers(OAUTH2, "auth-tokens", 2);
+    private final BackendWorkers fetchWorkers;
+    private final Map<Provider, JwksCache> keyCaches = new HashMap<>();
 
     public OAuthBackend(OAuthSettings settings, LongSupplier currentTimeMillis) {
         this.settings = settings;
         this.currentTimeMillis = currentTimeMillis;
         BackendWorkers workers =
                 new BackendWorkers(OAUTH2, "auth-keys", settings.servers().size());
-        downloads = workers;
-        for (ResourceServer each : settings.servers().values()) {
-            if (each.provider().publishesKeys()) {
-                published.computeIfAbsent(each.provider(), provider -> {
-                    JwksFetcher download = new JwksFetcher(provider);
-                    return new JwksCache(() -> workers.supply(download::fetch), currentTimeMillis);
+        fetchWorkers = workers;
+        for (ResourceServer server : settings.servers().values()) {
+            if (server.provider().publishesKeys()) {
+                keyCaches.computeIfAbsent(server.provider(), provider -> {
+                    JwksFetcher fetcher = new JwksFetcher(provider);
+                    return new JwksCache(() -> workers.supply(fetcher::fetch), currentTimeMillis);
                 });
             }
         }
@@ -68,9 +68,11 @@ public final class OAuthBackend implements AuthBackend {
         if (!JWT.matcher(text).matches()) {
             return refused(Token.NOT_A_JWT);
         }
-        return checks.supply(() -> new Token(text, settings, currentTimeMillis.getAsLong()))
-                .thenCompose(token -> key(token).thenCompose(key -> checks.supply(() -> token.verify(key, notes))))
-                .handle(OAuthBackend::result);
+        return validationWorkers
+                .supply(() -> new Token(text, settings, currentTimeMillis.getAsLong()))
+                .thenCompose(token ->
+                        findKey(token).thenCompose(key -> validationWorkers.supply(() -> token.verify(key, notes))))
+                .handle(OAuthBackend::toLoginResult);
     }
 
     /** As in RabbitMQ, a token that only authorizes gives no tags. */
@@ -86,26 +88,26 @@ public final class OAuthBackend implements AuthBackend {
         });
     }
 
-    private CompletionStage<SigningKey> key(Token token) {
-        SigningKey configured = token.server().keys().byId().get(token.keyId());
-        if (configured != null) {
-            return CompletableFuture.completedFuture(configured);
+    private CompletionStage<SigningKey> findKey(Token token) {
+        SigningKey configuredKey = token.server().keys().byId().get(token.keyId());
+        if (configuredKey != null) {
+            return CompletableFuture.completedFuture(configuredKey);
         }
-        String unknown = "the token's key " + Claims.quoted(token.keyId()) + " is not among ";
-        JwksCache keys = published.get(token.server().provider());
-        if (keys == null) {
-            throw new InvalidTokenException(unknown + "auth_oauth2.signing_keys");
+        String messagePrefix = "the token's key " + Claims.quote(token.keyId()) + " is not among ";
+        JwksCache keyCache = keyCaches.get(token.server().provider());
+        if (keyCache == null) {
+            throw new InvalidTokenException(messagePrefix + "auth_oauth2.signing_keys");
         }
-        return keys.find(token.keyId())
+        return keyCache.find(token.keyId())
                 .thenApply(key ->
-                        key.orElseThrow(() -> new InvalidTokenException(unknown + "the provider's public keys")));
+                        key.orElseThrow(() -> new InvalidTokenException(messagePrefix + "the provider's public keys")));
     }
 
     private static CompletionStage<LoginResult> refused(String reason) {
         return CompletableFuture.completedFuture(new LoginResult.Refused(reason));
     }
 
-    private static LoginResult result(Account account, @Nullable Throwable failure) {
+    private static LoginResult toLoginResult(Account account, @Nullable Throwable failure) {
         if (failure == null) {
             return new LoginResult.Accepted(account);
         } else if (Causes.unwrap(failure) instanceof InvalidTokenException invalid) {
@@ -115,14 +117,14 @@ public final class OAuthBackend implements AuthBackend {
     }
 
     @Override
-    public Authorizer rights(Account account) {
+    public Authorizer authorizerFor(Account account) {
         return new TokenAuthorizer(account.state());
     }
 
     @Override
     public CompletionStage<Void> probe() {
         return CompletableFuture.allOf(
-                published.values().stream().map(JwksCache::refresh).toArray(CompletableFuture<?>[]::new));
+                keyCaches.values().stream().map(JwksCache::refresh).toArray(CompletableFuture<?>[]::new));
     }
 
     @Override
@@ -137,7 +139,7 @@ public final class OAuthBackend implements AuthBackend {
 
     @Override
     public void close() {
-        checks.close();
-        downloads.close();
+        validationWorkers.close();
+        fetchWorkers.close();
     }
 }

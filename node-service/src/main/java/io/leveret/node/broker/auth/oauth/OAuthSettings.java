@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * Which tokens a node accepts.
  *
  * @param servers by their ids, which are audiences
- * @param anyAudience the one for tokens that name none of them; null if the audience is verified
+ * @param fallbackServer the one for tokens that name none of them; null if the audience is verified
  * @param otherIssuers values of {@code iss} that count besides a provider's issuer
  */
 public record OAuthSettings(
         Map<String, ResourceServer> servers,
-        @Nullable ResourceServer anyAudience,
+        @Nullable ResourceServer fallbackServer,
         Set<String> otherIssuers,
         boolean requiresExpiry) {}

@@ -16,12 +16,13 @@ final class ScopeExtractor {
 
     private ScopeExtractor() {}
 
-    static Set<String> of(Map<String, Object> claims, ResourceServer server, Consumer<String> notes) {
+    static Set<String> extract(Map<String, Object> claims, ResourceServer server, Consumer<String> notes) {
         String key = server.additionalScopesKey();
-        Object additional = key.isEmpty() ? null : claims.get(key);
-        Set<String> scopes = new LinkedHashSet<>(Claims.words(claims.get("scope")));
-        scopes.addAll(Claims.words(additional));
-        Claims.words(Claims.field(additional, server.id())).forEach(each -> scopes.add(server.id() + "." + each));
+        Object additionalClaim = key.isEmpty() ? null : claims.get(key);
+        Set<String> scopes = new LinkedHashSet<>(Claims.spaceSeparated(claims.get("scope")));
+        scopes.addAll(Claims.spaceSeparated(additionalClaim));
+        Claims.spaceSeparated(Claims.field(additionalClaim, server.id()))
+                .forEach(each -> scopes.add(server.id() + "." + each));
         // Keycloak's requesting party tokens.
         for (Object each : Claims.array(Claims.field(claims.get("authorization"), "permissions"))) {
             scopes.addAll(Claims.strings(Claims.field(each, "scopes")));
@@ -29,13 +30,13 @@ final class ScopeExtractor {
         Map<String, List<String>> aliases = server.aliases();
         if (aliases != null) {
             if (!key.isEmpty() && !key.equals("scope")) {
-                keepOnly(scopes, Claims.strings(additional), key, notes);
+                retainOnly(scopes, Claims.strings(additionalClaim), key, notes);
             }
-            expand(scopes, aliases, notes);
+            expandAliases(scopes, aliases, notes);
         }
         for (Object each : Claims.array(claims.get("authorization_details"))) {
             if (!server.type().isEmpty() && server.type().equals(Claims.field(each, "type"))) {
-                scopes.addAll(ofDetail(each, server.id()));
+                scopes.addAll(scopesOfDetail(each, server.id()));
             } else {
                 notes.accept("dropped an entry of authorization_details: its type is not the resource_server_type");
             }
@@ -44,36 +45,37 @@ final class ScopeExtractor {
     }
 
     /** RabbitMQ 3.13.7 loses the others, and the same files must not give more rights here. */
-    private static void keepOnly(Set<String> scopes, List<String> kept, String key, Consumer<String> notes) {
+    private static void retainOnly(Set<String> scopes, List<String> retained, String key, Consumer<String> notes) {
         scopes.stream()
-                .filter(each -> !kept.contains(each))
-                .forEach(each -> notes.accept("dropped the scope " + Claims.quoted(each)
+                .filter(scope -> !retained.contains(scope))
+                .forEach(scope -> notes.accept("dropped the scope " + Claims.quote(scope)
                         + ": with scope_aliases, only whole values of the claim " + key + " count"));
         scopes.clear();
-        scopes.addAll(kept);
+        scopes.addAll(retained);
     }
 
-    private static void expand(Set<String> scopes, Map<String, List<String>> aliases, Consumer<String> notes) {
-        for (String each : List.copyOf(scopes)) {
-            List<String> meant = aliases.get(each);
-            if (meant != null) {
-                notes.accept(Claims.quoted(each) + " is an alias of " + String.join(" ", meant));
-                scopes.addAll(meant);
+    private static void expandAliases(Set<String> scopes, Map<String, List<String>> aliases, Consumer<String> notes) {
+        for (String scope : List.copyOf(scopes)) {
+            List<String> aliasedScopes = aliases.get(scope);
+            if (aliasedScopes != null) {
+                notes.accept(Claims.quote(scope) + " is an alias of " + String.join(" ", aliasedScopes));
+                scopes.addAll(aliasedScopes);
             }
         }
     }
 
     /** An entry of a rich authorization request (RFC 9396). */
-    private static List<String> ofDetail(Object detail, String id) {
+    private static List<String> scopesOfDetail(Object detail, String id) {
         List<String> scopes = new ArrayList<>();
         for (String location : Claims.strings(Claims.field(detail, "locations"))) {
-            Map<String, String> parts = parts(location);
-            String name = parts.getOrDefault("queue", parts.getOrDefault("exchange", "*"));
-            if (!isCluster(parts.getOrDefault("cluster", ""), id)
-                    || !name.equals(parts.getOrDefault("exchange", name))) {
+            Map<String, String> attributes = parseLocation(location);
+            String name = attributes.getOrDefault("queue", attributes.getOrDefault("exchange", "*"));
+            if (!matchesCluster(attributes.getOrDefault("cluster", ""), id)
+                    || !name.equals(attributes.getOrDefault("exchange", name))) {
                 continue;
             }
-            String path = parts.getOrDefault("vhost", "*") + "/" + name + "/" + parts.getOrDefault("routing-key", "*");
+            String path = attributes.getOrDefault("vhost", "*") + "/" + name + "/"
+                    + attributes.getOrDefault("routing-key", "*");
             for (String action : Claims.strings(Claims.field(detail, "actions"))) {
                 if (TAGS.contains(action)) {
                     scopes.add(id + ".tag:" + action);
@@ -86,18 +88,18 @@ final class ScopeExtractor {
     }
 
     /** Of a location such as {@code cluster:finance/vhost:shop/queue:orders}. */
-    private static Map<String, String> parts(String location) {
-        Map<String, String> parts = new HashMap<>();
-        for (String each : location.split("/")) {
-            String[] pair = each.replaceFirst("^:+", "").split(":+");
+    private static Map<String, String> parseLocation(String location) {
+        Map<String, String> attributes = new HashMap<>();
+        for (String segment : location.split("/")) {
+            String[] pair = segment.replaceFirst("^:+", "").split(":+");
             if (pair.length > 1) {
-                parts.put(pair[0], pair[1]);
+                attributes.put(pair[0], pair[1]);
             }
         }
-        return parts;
+        return attributes;
     }
 
-    private static boolean isCluster(String pattern, String id) {
+    private static boolean matchesCluster(String pattern, String id) {
         try {
             return Scope.Glob.parse(pattern).matches(id);
         } catch (IllegalArgumentException invalidEscape) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** Turns a token's scopes into tags and the state of {@link TokenAuthorizer}, and notes each that it drops. Pure. */
 final class ScopeMapper {
-    private static final String TAG = "tag:";
+    private static final String TAG_PREFIX = "tag:";
     /** RabbitMQ takes no name with a dot or a star, and no brace without its partner. */
     private static final Pattern VARIABLE = Pattern.compile("\\{(?:([^{}.*]+)})?");
 
@@ -24,30 +24,30 @@ final class ScopeMapper {
         this.claims = claims;
         this.notes = notes;
         String prefix = server.scopePrefix();
-        Set<String> scopes = ScopeExtractor.of(claims, server, notes);
+        Set<String> scopes = ScopeExtractor.extract(claims, server, notes);
         if (scopes.isEmpty()) {
             notes.accept("the token has no scopes. If another claim has them, name it in additional_scopes_key");
         }
         Map<String, List<String>> aliases = server.aliases();
-        for (String each : scopes) {
-            boolean hasPrefix = each.startsWith(prefix);
-            if (hasPrefix && add(each.substring(prefix.length()))) {
-                notes.accept("used the scope " + Claims.quoted(each));
-            } else if (aliases == null || !aliases.containsKey(each)) {
-                notes.accept("dropped the scope " + Claims.quoted(each) + ": "
+        for (String scope : scopes) {
+            boolean hasPrefix = scope.startsWith(prefix);
+            if (hasPrefix && add(scope.substring(prefix.length()))) {
+                notes.accept("used the scope " + Claims.quote(scope));
+            } else if (aliases == null || !aliases.containsKey(scope)) {
+                notes.accept("dropped the scope " + Claims.quote(scope) + ": "
                         + (hasPrefix
                                 ? "expected tag:TAG, or configure, write or read:VHOST/NAME[/KEY] with percent-encoding"
                                 : "it lacks the prefix '" + prefix + "'"));
             }
         }
-        if (!state.isEmpty() && state.stream().noneMatch(each -> each.indexOf('/') != each.lastIndexOf('/'))) {
+        if (!state.isEmpty() && state.stream().noneMatch(scope -> scope.indexOf('/') != scope.lastIndexOf('/'))) {
             notes.accept("no scope has a third part, so all routing keys of topic exchanges are refused");
         }
     }
 
     private boolean add(String text) {
-        if (text.startsWith(TAG) && text.length() > TAG.length()) {
-            tags.add(text.substring(TAG.length()));
+        if (text.startsWith(TAG_PREFIX) && text.length() > TAG_PREFIX.length()) {
+            tags.add(text.substring(TAG_PREFIX.length()));
             return true;
         }
         Scope scope = Scope.parse(text);
@@ -58,24 +58,25 @@ final class ScopeMapper {
         } else {
             // Variables count only in the check of a routing key. Other checks take the braces literally.
             state.add(text.substring(0, text.lastIndexOf('/')));
-            addForTopics(text);
+            addTopicScope(text);
         }
         return true;
     }
 
-    private void addForTopics(String text) {
-        StringBuilder expanded = new StringBuilder(TokenAuthorizer.FOR_TOPICS);
+    private void addTopicScope(String text) {
+        StringBuilder expanded = new StringBuilder(TokenAuthorizer.TOPIC_SCOPE_PREFIX);
         Matcher variable = VARIABLE.matcher(text);
         while (variable.find()) {
             String name = variable.group(1);
-            String value = variable.group().equals(TokenAuthorizer.VHOST) ? TokenAuthorizer.VHOST : null;
+            String value =
+                    variable.group().equals(TokenAuthorizer.VHOST_VARIABLE) ? TokenAuthorizer.VHOST_VARIABLE : null;
             // RabbitMQ has made lists of these two.
             if (value == null && name != null && !name.equals("aud") && !name.equals("scope")) {
-                value = claims.get(name) instanceof String claim ? TokenAuthorizer.literal(claim) : null;
+                value = claims.get(name) instanceof String claim ? TokenAuthorizer.escape(claim) : null;
             }
             if (value == null) {
-                notes.accept("the scope " + Claims.quoted(text) + " allows no routing key: "
-                        + Claims.quoted(variable.group()) + " is not a claim whose value is a text without /, % and +");
+                notes.accept("the scope " + Claims.quote(text) + " allows no routing key: "
+                        + Claims.quote(variable.group()) + " is not a claim whose value is a text without /, % and +");
                 return;
             }
             variable.appendReplacement(expanded, Matcher.quoteReplacement(value));

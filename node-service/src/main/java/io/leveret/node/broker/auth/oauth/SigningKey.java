@@ -44,29 +44,33 @@ public final class SigningKey {
 
     private final Key key;
     /** The only algorithm that the key is meant for, if it names one. */
-    private final @Nullable String only;
+    private final @Nullable String requiredAlgorithm;
 
-    private SigningKey(Key key, @Nullable String only) {
+    private SigningKey(Key key, @Nullable String requiredAlgorithm) {
         this.key = key;
-        this.only = only;
+        this.requiredAlgorithm = requiredAlgorithm;
     }
 
     /** Reads a JWK, or a public key or certificate in PEM. */
     public static SigningKey parse(String text) {
         try {
-            return text.strip().startsWith("{") ? ofJwk(JSONObjectUtils.parse(text)) : new SigningKey(pem(text), null);
+            return text.strip().startsWith("{")
+                    ? ofJwk(JSONObjectUtils.parse(text))
+                    : new SigningKey(parsePem(text), null);
         } catch (ParseException e) {
             throw new IllegalArgumentException("the JWK is not valid JSON");
         }
     }
 
-    private static PublicKey pem(String text) {
+    private static PublicKey parsePem(String text) {
         // In advanced.config the lines are often indented.
         try (PEMParser parser = new PEMParser(new StringReader(text.replaceAll("(?m)^\\h+", "")))) {
-            Object read = parser.readObject();
-            if ((read instanceof X509CertificateHolder certificate ? certificate.getSubjectPublicKeyInfo() : read)
-                    instanceof SubjectPublicKeyInfo found) {
-                return new JcaPEMKeyConverter().getPublicKey(found);
+            Object pemObject = parser.readObject();
+            if ((pemObject instanceof X509CertificateHolder certificate
+                            ? certificate.getSubjectPublicKeyInfo()
+                            : pemObject)
+                    instanceof SubjectPublicKeyInfo keyInfo) {
+                return new JcaPEMKeyConverter().getPublicKey(keyInfo);
             }
         } catch (IOException | IllegalArgumentException | IllegalStateException invalid) {
             // Refused below.
@@ -76,31 +80,34 @@ public final class SigningKey {
 
     /** Reads only the fields that make the key, because providers add others that a strict parser refuses. */
     public static SigningKey ofJwk(Map<?, ?> jwk) {
-        String only = jwk.get("alg") instanceof String name && ALGORITHMS.contains(name) ? name : null;
+        String requiredAlgorithm = jwk.get("alg") instanceof String name && ALGORITHMS.contains(name) ? name : null;
         try {
-            return new SigningKey(key(jwk), only);
+            return new SigningKey(parseKey(jwk), requiredAlgorithm);
         } catch (JOSEException | IOException | IllegalStateException e) {
             throw new IllegalArgumentException("the JWK has no valid key");
         }
     }
 
-    private static Key key(Map<?, ?> jwk) throws JOSEException, IOException {
-        return switch (text(jwk, "kty")) {
+    private static Key parseKey(Map<?, ?> jwk) throws JOSEException, IOException {
+        return switch (stringField(jwk, "kty")) {
             case "RSA" ->
-                new RSAKey.Builder(bytes(jwk, "n"), bytes(jwk, "e")).build().toRSAPublicKey();
+                new RSAKey.Builder(base64Field(jwk, "n"), base64Field(jwk, "e"))
+                        .build()
+                        .toRSAPublicKey();
             case "EC" ->
-                new ECKey.Builder(Curve.parse(text(jwk, "crv")), bytes(jwk, "x"), bytes(jwk, "y"))
+                new ECKey.Builder(Curve.parse(stringField(jwk, "crv")), base64Field(jwk, "x"), base64Field(jwk, "y"))
                         .build()
                         .toECPublicKey();
-            case "OKP" -> edwards(text(jwk, "crv"), bytes(jwk, "x").decode());
-            case "oct" -> new SecretKeySpec(bytes(jwk, "k").decode(), "HMAC");
+            case "OKP" ->
+                edwardsKey(stringField(jwk, "crv"), base64Field(jwk, "x").decode());
+            case "oct" -> new SecretKeySpec(base64Field(jwk, "k").decode(), "HMAC");
             // The form of Cloud Foundry's UAA.
-            case "MAC" -> new SecretKeySpec(text(jwk, "value").getBytes(StandardCharsets.UTF_8), "HMAC");
+            case "MAC" -> new SecretKeySpec(stringField(jwk, "value").getBytes(StandardCharsets.UTF_8), "HMAC");
             default -> throw new IllegalArgumentException("the JWK's kty is not RSA, EC, OKP, oct or MAC");
         };
     }
 
-    private static Key edwards(String curve, byte[] point) throws IOException {
+    private static Key edwardsKey(String curve, byte[] point) throws IOException {
         AlgorithmIdentifier algorithm = new AlgorithmIdentifier(
                 switch (curve) {
                     case "Ed25519" -> EdECObjectIdentifiers.id_Ed25519;
@@ -110,15 +117,15 @@ public final class SigningKey {
         return new JcaPEMKeyConverter().getPublicKey(new SubjectPublicKeyInfo(algorithm, point));
     }
 
-    private static String text(Map<?, ?> jwk, String field) {
+    private static String stringField(Map<?, ?> jwk, String field) {
         if (jwk.get(field) instanceof String text && !text.isEmpty()) {
             return text;
         }
         throw new IllegalArgumentException("the JWK has no field " + field);
     }
 
-    private static Base64URL bytes(Map<?, ?> jwk, String field) {
-        return new Base64URL(text(jwk, field));
+    private static Base64URL base64Field(Map<?, ?> jwk, String field) {
+        return new Base64URL(stringField(jwk, field));
     }
 
     boolean isSymmetric() {
@@ -126,28 +133,28 @@ public final class SigningKey {
     }
 
     /** @param algorithm one of {@link #ALGORITHMS} */
-    boolean takes(String algorithm) {
-        boolean fits = switch (algorithm.substring(0, 2)) {
+    boolean supports(String algorithm) {
+        boolean matchesKeyType = switch (algorithm.substring(0, 2)) {
             case "RS", "PS" -> key instanceof RSAPublicKey;
             case "ES" -> key instanceof ECPublicKey;
             case "HS" -> isSymmetric();
             default -> key instanceof EdECPublicKey;
         };
-        return fits && (only == null || only.equals(algorithm));
+        return matchesKeyType && (requiredAlgorithm == null || requiredAlgorithm.equals(algorithm));
     }
 
-    /** @param token with an algorithm that this key {@link #takes} */
-    boolean hasSigned(JWSObject token) {
+    /** @param token with an algorithm that this key {@link #supports} */
+    boolean verifySignature(JWSObject token) {
         byte[] signature = token.getSignature().decode();
         try {
             if (key instanceof RSAPublicKey rsa) {
                 return token.verify(new RSASSAVerifier(rsa));
             } else if (key instanceof ECPublicKey ec) {
                 return token.verify(new ECDSAVerifier(ec));
-            } else if (key instanceof EdECPublicKey edwards) {
+            } else if (key instanceof EdECPublicKey edwardsKey) {
                 // Nimbus needs another library for this.
                 Signature verifier = Signature.getInstance("EdDSA");
-                verifier.initVerify(edwards);
+                verifier.initVerify(edwardsKey);
                 verifier.update(token.getSigningInput());
                 return verifier.verify(signature);
             }

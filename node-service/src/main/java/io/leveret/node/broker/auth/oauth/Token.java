@@ -24,33 +24,33 @@ final class Token {
     /** For a provider whose clock is ahead. There is none for the expiry, as in RabbitMQ. */
     static final Duration NOT_BEFORE_LEEWAY = Duration.ofSeconds(60);
 
-    private static final long LATEST_MILLIS =
+    private static final long MAX_TIMESTAMP_MILLIS =
             Instant.parse("9999-12-31T00:00:00Z").toEpochMilli();
 
-    private final JWSObject signed;
+    private final JWSObject jws;
     private final Map<String, Object> claims;
     private final ResourceServer server;
     private final String keyId;
     private final long expiresAtMillis;
 
     Token(String text, OAuthSettings settings, long nowMillis) {
-        signed = parse(text);
-        Map<String, Object> payload = signed.getPayload().toJSONObject();
+        jws = parse(text);
+        Map<String, Object> payload = jws.getPayload().toJSONObject();
         if (payload == null) {
             throw new InvalidTokenException("the token's payload is not a JSON object");
         }
         claims = payload;
-        server = audience(claims, settings);
+        server = findResourceServer(claims, settings);
         if (!claims.containsKey("aud")
                 && !claims.containsKey("scope")
-                && ScopeExtractor.of(claims, server, note -> {}).isEmpty()) {
+                && ScopeExtractor.extract(claims, server, note -> {}).isEmpty()) {
             throw new InvalidTokenException("the token has neither an audience nor scopes");
         }
-        checkHeader(signed, server);
+        checkHeader(jws, server);
         checkIssuer(claims, server, settings);
         expiresAtMillis = checkTimes(claims, settings, nowMillis);
-        String named = signed.getHeader().getKeyID();
-        String id = named == null ? server.keys().defaultId() : named;
+        String headerKeyId = jws.getHeader().getKeyID();
+        String id = headerKeyId == null ? server.keys().defaultId() : headerKeyId;
         if (id == null) {
             throw new InvalidTokenException("the token has no kid, and auth_oauth2.default_key is not set");
         }
@@ -69,32 +69,33 @@ final class Token {
         }
     }
 
-    private static ResourceServer audience(Map<String, Object> claims, OAuthSettings settings) {
-        List<String> audiences = Claims.words(claims.get("aud"));
-        List<String> ours =
+    private static ResourceServer findResourceServer(Map<String, Object> claims, OAuthSettings settings) {
+        List<String> audiences = Claims.spaceSeparated(claims.get("aud"));
+        List<String> matchingAudiences =
                 audiences.stream().filter(settings.servers()::containsKey).toList();
-        if (ours.size() > 1) {
-            throw new InvalidTokenException(
-                    "the token's audience names several resource servers: " + Claims.quoted(String.join(" ", ours)));
+        if (matchingAudiences.size() > 1) {
+            throw new InvalidTokenException("the token's audience names several resource servers: "
+                    + Claims.quote(String.join(" ", matchingAudiences)));
         }
-        ResourceServer server =
-                ours.isEmpty() ? settings.anyAudience() : settings.servers().get(ours.get(0));
+        ResourceServer server = matchingAudiences.isEmpty()
+                ? settings.fallbackServer()
+                : settings.servers().get(matchingAudiences.get(0));
         if (server == null) {
             throw new InvalidTokenException((audiences.isEmpty()
                             ? "the token has no audience"
-                            : "the token is for the audience " + Claims.quoted(String.join(" ", audiences)))
+                            : "the token is for the audience " + Claims.quote(String.join(" ", audiences)))
                     + " (expected "
                     + String.join(" or ", new TreeSet<>(settings.servers().keySet())) + ")");
         }
         return server;
     }
 
-    private static void checkHeader(JWSObject signed, ResourceServer server) {
-        String algorithm = signed.getHeader().getAlgorithm().getName();
+    private static void checkHeader(JWSObject jws, ResourceServer server) {
+        String algorithm = jws.getHeader().getAlgorithm().getName();
         if (!server.keys().algorithms().contains(algorithm)) {
-            throw new InvalidTokenException("the token's algorithm is " + Claims.quoted(algorithm) + " (expected "
+            throw new InvalidTokenException("the token's algorithm is " + Claims.quote(algorithm) + " (expected "
                     + String.join(", ", new TreeSet<>(server.keys().algorithms())) + ")");
-        } else if (signed.getHeader().getCriticalParams() != null) {
+        } else if (jws.getHeader().getCriticalParams() != null) {
             throw new InvalidTokenException("the token's header has critical extensions, which are not supported");
         }
     }
@@ -108,15 +109,15 @@ final class Token {
             throw new InvalidTokenException("the token has no issuer (expected " + expected + ")");
         } else if (Stream.concat(Stream.of(expected), settings.otherIssuers().stream())
                 .noneMatch(each -> each.equals(issuer) || (each + "/").equals(issuer) || each.equals(issuer + "/"))) {
-            throw new InvalidTokenException("the token's issuer is " + Claims.quoted(issuer) + " (expected " + expected
+            throw new InvalidTokenException("the token's issuer is " + Claims.quote(issuer) + " (expected " + expected
                     + "). If that is another name of the same provider, add it to LEVERET_OAUTH2_OTHER_ISSUERS");
         }
     }
 
     /** Returns the expiry. */
     private static long checkTimes(Map<String, Object> claims, OAuthSettings settings, long nowMillis) {
-        long validFrom = millis(claims, "nbf", 0);
-        long expiry = millis(claims, "exp", Account.NEVER);
+        long validFrom = timeClaimMillis(claims, "nbf", 0);
+        long expiry = timeClaimMillis(claims, "exp", Account.NEVER);
         if (expiry == Account.NEVER && settings.requiresExpiry()) {
             throw new InvalidTokenException(
                     "the token has no expiry. To accept such tokens, set LEVERET_OAUTH2_REQUIRE_EXPIRY=false");
@@ -128,13 +129,13 @@ final class Token {
         return expiry;
     }
 
-    private static long millis(Map<String, Object> claims, String name, long absent) {
+    private static long timeClaimMillis(Map<String, Object> claims, String name, long defaultMillis) {
         if (claims.get(name) instanceof Number seconds) {
-            return Math.min((long) (seconds.doubleValue() * 1_000), LATEST_MILLIS);
+            return Math.min((long) (seconds.doubleValue() * 1_000), MAX_TIMESTAMP_MILLIS);
         } else if (claims.containsKey(name)) {
             throw new InvalidTokenException("the token's claim " + name + " is not a number");
         }
-        return absent;
+        return defaultMillis;
     }
 
     ResourceServer server() {
@@ -147,22 +148,22 @@ final class Token {
 
     /** Returns the account, if the key has signed the token. */
     Account verify(SigningKey key, Consumer<String> notes) {
-        String algorithm = signed.getHeader().getAlgorithm().getName();
-        String named = "the key " + Claims.quoted(keyId);
-        if (!key.takes(algorithm)) {
+        String algorithm = jws.getHeader().getAlgorithm().getName();
+        String keyDescription = "the key " + Claims.quote(keyId);
+        if (!key.supports(algorithm)) {
             throw new InvalidTokenException(
-                    "the token's algorithm is " + algorithm + ", but " + named + " is not for it");
-        } else if (!key.hasSigned(signed)) {
-            throw new InvalidTokenException("the token's signature does not match " + named);
+                    "the token's algorithm is " + algorithm + ", but " + keyDescription + " is not for it");
+        } else if (!key.verifySignature(jws)) {
+            throw new InvalidTokenException("the token's signature does not match " + keyDescription);
         }
-        notes.accept("the token is for the resource server '" + server.id() + "', and signed with " + named + " ("
-                + algorithm + ")");
-        UserName user = user(notes);
-        ScopeMapper grants = new ScopeMapper(claims, server, notes);
-        return new Account(user, grants.tags(), expiresAtMillis, grants.state());
+        notes.accept("the token is for the resource server '" + server.id() + "', and signed with " + keyDescription
+                + " (" + algorithm + ")");
+        UserName user = extractUserName(notes);
+        ScopeMapper scopeMapper = new ScopeMapper(claims, server, notes);
+        return new Account(user, scopeMapper.tags(), expiresAtMillis, scopeMapper.state());
     }
 
-    private UserName user(Consumer<String> notes) {
+    private UserName extractUserName(Consumer<String> notes) {
         for (String claim : Stream.concat(server.usernameClaims().stream(), Stream.of("sub", "client_id"))
                 .toList()) {
             if (claims.get(claim) instanceof String name) {

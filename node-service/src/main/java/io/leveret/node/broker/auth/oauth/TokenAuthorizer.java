@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a token's scopes allow. The state of its account has them without their prefix. One that had variables is there
- * again after {@link #FOR_TOPICS}, with the claims replaced, and that form counts only for routing keys. Any thread.
+ * again after {@link #TOPIC_SCOPE_PREFIX}, with the claims replaced, and that form counts only for routing keys. Any thread.
  */
 final class TokenAuthorizer implements Authorizer {
-    static final String FOR_TOPICS = "topic ";
-    static final String VHOST = "{vhost}";
+    static final String TOPIC_SCOPE_PREFIX = "topic ";
+    static final String VHOST_VARIABLE = "{vhost}";
 
     private final List<Scope> scopes = new ArrayList<>();
     private final List<String> templates = new ArrayList<>();
@@ -26,12 +26,12 @@ final class TokenAuthorizer implements Authorizer {
     private record ExpandedScopes(VhostName vhost, List<Scope> scopes) {}
 
     TokenAuthorizer(List<String> state) {
-        for (String each : state) {
-            Scope scope = Scope.parse(each);
+        for (String entry : state) {
+            Scope scope = Scope.parse(entry);
             if (scope != null) {
                 scopes.add(scope);
-            } else if (each.startsWith(FOR_TOPICS)) {
-                templates.add(each.substring(FOR_TOPICS.length()));
+            } else if (entry.startsWith(TOPIC_SCOPE_PREFIX)) {
+                templates.add(entry.substring(TOPIC_SCOPE_PREFIX.length()));
             }
         }
     }
@@ -40,52 +40,53 @@ final class TokenAuthorizer implements Authorizer {
      * A variable's value as a part of a scope, in which a star is no wildcard. Null for a value that RabbitMQ would split
      * or decode, so that it does not match itself there.
      */
-    static @Nullable String literal(String value) {
+    static @Nullable String escape(String value) {
         return value.chars().anyMatch(each -> each == '/' || each == '%' || each == '+')
                 ? null
                 : Scope.Glob.literal(value).toString();
     }
 
     @Override
-    public Boolean known(AccessCheck question) {
-        return Scope.allow(scopes, question)
-                || (question.kind() == AccessCheck.Kind.TOPIC && Scope.allow(forTopics(question.vhost()), question));
+    public Boolean checkLocally(AccessCheck accessCheck) {
+        return Scope.anyAllows(scopes, accessCheck)
+                || (accessCheck.kind() == AccessCheck.Kind.TOPIC
+                        && Scope.anyAllows(topicScopes(accessCheck.vhost()), accessCheck));
     }
 
-    private List<Scope> forTopics(VhostName vhost) {
-        ExpandedScopes known = expanded;
-        if (known == null || !known.vhost().equals(vhost)) {
-            String value = literal(vhost.value());
-            known = new ExpandedScopes(
+    private List<Scope> topicScopes(VhostName vhost) {
+        ExpandedScopes cached = expanded;
+        if (cached == null || !cached.vhost().equals(vhost)) {
+            String value = escape(vhost.value());
+            cached = new ExpandedScopes(
                     vhost,
                     templates.stream()
-                            .filter(each -> value != null || !each.contains(VHOST))
-                            .map(each -> Scope.parse(value == null ? each : each.replace(VHOST, value)))
+                            .filter(each -> value != null || !each.contains(VHOST_VARIABLE))
+                            .map(each -> Scope.parse(value == null ? each : each.replace(VHOST_VARIABLE, value)))
                             .filter(Objects::nonNull)
                             .toList());
-            expanded = known;
+            expanded = cached;
         }
-        return known.scopes();
+        return cached.scopes();
     }
 
     @Override
     public List<Scope> scopesIn(VhostName vhost) {
-        List<Scope> plain = in(vhost, scopes);
+        List<Scope> plainScopes = restrictToVhost(vhost, scopes);
         // A scope also allows its names, which one for routing keys alone must not.
-        Stream<Scope> topics = in(vhost, forTopics(vhost)).stream()
-                .filter(topic -> plain.stream().anyMatch(each -> hasNamesOf(each, topic)));
-        return Stream.concat(plain.stream(), topics).distinct().toList();
+        Stream<Scope> topics = restrictToVhost(vhost, topicScopes(vhost)).stream()
+                .filter(topic -> plainScopes.stream().anyMatch(scope -> coversNames(scope, topic)));
+        return Stream.concat(plainScopes.stream(), topics).distinct().toList();
     }
 
-    private static List<Scope> in(VhostName vhost, List<Scope> scopes) {
+    private static List<Scope> restrictToVhost(VhostName vhost, List<Scope> scopes) {
         return scopes.stream()
-                .filter(each -> each.vhost().matches(vhost.value()))
-                .map(each -> each.in(vhost))
+                .filter(scope -> scope.vhost().matches(vhost.value()))
+                .map(scope -> scope.restrictTo(vhost))
                 .toList();
     }
 
-    private static boolean hasNamesOf(Scope scope, Scope other) {
-        List<String> pieces = other.name().pieces();
+    private static boolean coversNames(Scope scope, Scope other) {
+        List<String> pieces = other.name().literals();
         return scope.permission() == other.permission()
                 && (scope.name().equals(Scope.Glob.ANY)
                         || scope.name().equals(other.name())
@@ -93,15 +94,15 @@ final class TokenAuthorizer implements Authorizer {
     }
 
     @Override
-    public String missing(AccessCheck refused) {
-        if (refused.kind() == AccessCheck.Kind.VHOST) {
+    public String refusalHint(AccessCheck deniedCheck) {
+        if (deniedCheck.kind() == AccessCheck.Kind.VHOST) {
             return "the token has no scope for this vhost";
         }
-        Scope needed = new Scope(
-                refused.permission(),
-                Scope.Glob.literal(refused.vhost().value()),
-                Scope.Glob.literal(refused.name()),
-                refused.kind() == AccessCheck.Kind.TOPIC ? Scope.Glob.literal(refused.routingKey()) : null);
-        return "the token has no scope " + needed;
+        Scope requiredScope = new Scope(
+                deniedCheck.permission(),
+                Scope.Glob.literal(deniedCheck.vhost().value()),
+                Scope.Glob.literal(deniedCheck.name()),
+                deniedCheck.kind() == AccessCheck.Kind.TOPIC ? Scope.Glob.literal(deniedCheck.routingKey()) : null);
+        return "the token has no scope " + requiredScope;
     }
 }

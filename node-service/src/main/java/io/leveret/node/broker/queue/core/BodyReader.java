@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** Reads messages from the journal whose bodies are not in memory. */
 public interface BodyReader {
     /**
-     * Reads up to {@link ReadAhead#MESSAGES_MAX} messages without blocking the caller. The answer comes later, on the
+     * Reads up to {@link ReadAhead#MAX_READ_MESSAGES} messages without blocking the caller. The answer comes later, on the
      * queue's executor. If a record is damaged, the reader gets the message from another replica.
      */
-    void read(List<Request> requests, BodyCallback completion);
+    void read(List<Request> requests, BodyCallback callback);
 
     /** A message to read, and its current position in the journal. */
     record Request(MessageId id, long position) {}
@@ -25,6 +25,6 @@ public interface BodyReader {
          * @param messages one for each request, in the same order; null if the record has moved, so that the message
          *     must be requested again at its new position
          */
-        void completed(List<@Nullable Message> messages);
+        void onRead(List<@Nullable Message> messages);
     }
 }

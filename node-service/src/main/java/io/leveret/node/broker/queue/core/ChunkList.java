@@ -9,28 +9,28 @@ import org.jspecify.annotations.Nullable;
  * The chunks of a queue in the order of their ids. No chunk is empty. They use a part of a larger array, so removing
  * the first chunk is O(1), and appending one is O(1) amortised.
  *
- * <p>A chunk is identified by its place in that array. {@link #structure} grows whenever a place or a slot may refer to
+ * <p>A chunk is identified by its place in that array. {@link #modCount} grows whenever a place or a slot may refer to
  * something else than before. A {@link MessageCursor} then searches its message again.
  */
 final class ChunkList {
-    static final long NOWHERE = -1;
+    static final long NOT_FOUND = -1;
 
     /** Chunks with fewer slots than this are not compacted. */
-    private static final int COMPACT_SLOTS_MIN = 64;
+    private static final int MIN_SLOTS_TO_COMPACT = 64;
     /**
      * The largest chunk that an empty queue keeps for its next message. There may be many empty queues, so it is small.
      */
-    private static final int SPARE_SLOTS_MAX = 64;
+    private static final int MAX_SPARE_SLOTS = 64;
 
     /** The largest array that an empty queue keeps. */
-    private static final int KEPT_CHUNKS_MAX = 64;
+    private static final int MAX_RETAINED_CHUNKS = 64;
 
     private LiveChunk[] array = new LiveChunk[2];
     private int head;
     private int end;
-    private int structure;
+    private int modCount;
     private int lastFloor;
-    private @Nullable LiveChunk spare;
+    private @Nullable LiveChunk spareChunk;
 
     int head() {
         return head;
@@ -40,23 +40,23 @@ final class ChunkList {
         return end;
     }
 
-    LiveChunk at(int at) {
-        return array[at];
+    LiveChunk get(int position) {
+        return array[position];
     }
 
-    LiveChunk chunk(long place) {
-        return array[(int) (place >>> 32)];
+    LiveChunk chunk(long location) {
+        return array[(int) (location >>> 32)];
     }
 
-    static int slot(long place) {
-        return (int) place;
+    static int slot(long location) {
+        return (int) location;
     }
 
-    List<LiveMessage> newest(int wanted) {
+    List<LiveMessage> newest(int maxCount) {
         List<LiveMessage> found = new ArrayList<>();
-        for (int at = end - 1; at >= head && found.size() < wanted; at--) {
-            LiveChunk chunk = array[at];
-            for (int slot = chunk.count - 1; slot >= chunk.first && found.size() < wanted; slot--) {
+        for (int position = end - 1; position >= head && found.size() < maxCount; position--) {
+            LiveChunk chunk = array[position];
+            for (int slot = chunk.count - 1; slot >= chunk.first && found.size() < maxCount; slot--) {
                 if (chunk.isLive(slot)) {
                     found.add(chunk.entry(slot));
                 }
@@ -65,29 +65,29 @@ final class ChunkList {
         return found;
     }
 
-    /** The chunk and slot of a live message, or {@link #NOWHERE}. */
+    /** The chunk and slot of a live message, or {@link #NOT_FOUND}. */
     long locate(long epoch, long index) {
-        int at = floor(epoch, index);
-        if (at < head || array[at].epoch != epoch) {
-            return NOWHERE;
+        int position = floor(epoch, index);
+        if (position < head || array[position].epoch != epoch) {
+            return NOT_FOUND;
         }
-        int slot = array[at].find(index);
-        return slot < 0 || !array[at].isLive(slot) ? NOWHERE : (long) at << 32 | slot;
+        int slot = array[position].find(index);
+        return slot < 0 || !array[position].isLive(slot) ? NOT_FOUND : (long) position << 32 | slot;
     }
 
     /** The place of the last chunk that starts at or before the id. It is below {@link #head} if there is none. */
     int floor(long epoch, long index) {
         if (lastFloor >= head
                 && lastFloor < end
-                && startsBy(lastFloor, epoch, index)
-                && (lastFloor + 1 == end || !startsBy(lastFloor + 1, epoch, index))) {
+                && startsAtOrBefore(lastFloor, epoch, index)
+                && (lastFloor + 1 == end || !startsAtOrBefore(lastFloor + 1, epoch, index))) {
             return lastFloor;
         }
         int low = head;
         int high = end - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            if (startsBy(middle, epoch, index)) {
+            if (startsAtOrBefore(middle, epoch, index)) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
@@ -97,8 +97,8 @@ final class ChunkList {
         return high;
     }
 
-    private boolean startsBy(int at, long epoch, long index) {
-        LiveChunk chunk = array[at];
+    private boolean startsAtOrBefore(int position, long epoch, long index) {
+        LiveChunk chunk = array[position];
         return chunk.epoch < epoch || (chunk.epoch == epoch && chunk.firstIndex() <= index);
     }
 
@@ -107,39 +107,40 @@ final class ChunkList {
      *
      * @return false if there is none; then the cursor is at the end
      */
-    boolean find(MessageCursor cursor, boolean isReadyWanted) {
+    boolean find(MessageCursor cursor, boolean readyOnly) {
         if (head == end) {
             return false;
         }
-        int at = cursor.chunk;
+        int position = cursor.chunk;
         int slot = cursor.slot;
-        if (cursor.structure != structure) {
-            at = Math.max(floor(cursor.epoch, cursor.index), head);
-            slot = slotAtOrAfter(array[at], cursor.epoch, cursor.index);
+        if (cursor.expectedModCount != modCount) {
+            position = Math.max(floor(cursor.epoch, cursor.index), head);
+            slot = slotAtOrAfter(array[position], cursor.epoch, cursor.index);
         }
         while (true) {
-            LiveChunk chunk = array[at];
-            if ((isReadyWanted ? chunk.ready : chunk.live) > 0) {
+            LiveChunk chunk = array[position];
+            if ((readyOnly ? chunk.readyCount : chunk.liveCount) > 0) {
                 slot = Math.max(slot, chunk.first);
-                while (slot < chunk.count && !(isReadyWanted ? isWanted(cursor, chunk, slot) : chunk.isLive(slot))) {
+                while (slot < chunk.count && !(readyOnly ? isReadyMatch(cursor, chunk, slot) : chunk.isLive(slot))) {
                     slot++;
                 }
                 if (slot < chunk.count) {
-                    set(cursor, at, slot, chunk.indexAt(slot));
+                    moveCursor(cursor, position, slot, chunk.indexAt(slot));
                     return true;
                 }
             }
-            if (at + 1 == end) {
-                set(cursor, at, chunk.count, chunk.lastIndex() + 1);
+            if (position + 1 == end) {
+                moveCursor(cursor, position, chunk.count, chunk.lastIndex() + 1);
                 return false;
             }
-            at++;
+            position++;
             slot = 0;
         }
     }
 
-    private static boolean isWanted(MessageCursor cursor, LiveChunk chunk, int slot) {
-        return chunk.isReady(slot) && (cursor.priority == MessageCursor.ANY || chunk.priority(slot) == cursor.priority);
+    private static boolean isReadyMatch(MessageCursor cursor, LiveChunk chunk, int slot) {
+        return chunk.isReady(slot)
+                && (cursor.priority == MessageCursor.ANY_PRIORITY || chunk.priority(slot) == cursor.priority);
     }
 
     private static int slotAtOrAfter(LiveChunk chunk, long epoch, long index) {
@@ -150,12 +151,12 @@ final class ChunkList {
         return slot < 0 ? -1 - slot : slot;
     }
 
-    private void set(MessageCursor cursor, int at, int slot, long index) {
-        cursor.chunk = at;
+    private void moveCursor(MessageCursor cursor, int position, int slot, long index) {
+        cursor.chunk = position;
         cursor.slot = slot;
-        cursor.epoch = array[at].epoch;
+        cursor.epoch = array[position].epoch;
         cursor.index = index;
-        cursor.structure = structure;
+        cursor.expectedModCount = modCount;
     }
 
     /**
@@ -171,21 +172,21 @@ final class ChunkList {
             return newChunk(end, entry);
         }
         LiveChunk tail = array[end - 1];
-        if (tail.epoch == epoch && index > tail.lastIndex() && hasRoom(tail, index)) {
+        if (tail.epoch == epoch && index > tail.lastIndex() && hasCapacity(tail, index)) {
             tail.insert(tail.count, entry);
             return tail;
         }
-        int at = floor(epoch, index);
-        if (at < head || array[at].epoch != epoch) {
-            int behind = Math.max(head, at + 1);
-            if (behind < end && array[behind].epoch == epoch && hasRoom(array[behind], index)) {
-                structure++;
-                array[behind].insert(0, entry);
-                return array[behind];
+        int position = floor(epoch, index);
+        if (position < head || array[position].epoch != epoch) {
+            int nextPosition = Math.max(head, position + 1);
+            if (nextPosition < end && array[nextPosition].epoch == epoch && hasCapacity(array[nextPosition], index)) {
+                modCount++;
+                array[nextPosition].insert(0, entry);
+                return array[nextPosition];
             }
-            return newChunk(behind, entry);
+            return newChunk(nextPosition, entry);
         }
-        LiveChunk chunk = array[at];
+        LiveChunk chunk = array[position];
         int slot = chunk.find(index);
         if (slot >= 0) {
             if (chunk.isLive(slot)) {
@@ -195,46 +196,46 @@ final class ChunkList {
             return chunk;
         }
         slot = -1 - slot;
-        if (!hasRoom(chunk, index)) {
+        if (!hasCapacity(chunk, index)) {
             if (slot == chunk.count) {
-                return newChunk(at + 1, entry);
+                return newChunk(position + 1, entry);
             }
-            structure++;
+            modCount++;
             LiveChunk right = chunk.split(chunk.count / 2);
-            tidyHalves(place(at + 1, right));
+            removeEmptyHalf(insertChunk(position + 1, right));
             return insert(entry);
         }
         chunk.insert(slot, entry);
-        structure++;
+        modCount++;
         return chunk;
     }
 
-    private static boolean hasRoom(LiveChunk chunk, long index) {
-        return chunk.count < LiveChunk.SLOTS_MAX && chunk.reaches(index);
+    private static boolean hasCapacity(LiveChunk chunk, long index) {
+        return chunk.count < LiveChunk.MAX_SLOTS && chunk.canStoreIndex(index);
     }
 
     /** Removes a half that has no live message after a chunk was split. */
-    private void tidyHalves(int right) {
+    private void removeEmptyHalf(int right) {
         LiveChunk left = array[right - 1];
-        if (array[right].live == 0) {
-            drop(right);
-        } else if (left.live == 0) {
-            drop(right - 1);
+        if (array[right].liveCount == 0) {
+            removeChunk(right);
+        } else if (left.liveCount == 0) {
+            removeChunk(right - 1);
         }
     }
 
-    private LiveChunk newChunk(int at, LiveMessage entry) {
-        LiveChunk chunk = spare;
-        spare = null;
-        boolean isGrowing = at > head && at == end && array[at - 1].count == LiveChunk.SLOTS_MAX;
+    private LiveChunk newChunk(int position, LiveMessage entry) {
+        LiveChunk chunk = spareChunk;
+        spareChunk = null;
+        boolean isGrowing = position > head && position == end && array[position - 1].count == LiveChunk.MAX_SLOTS;
         if (chunk == null || isGrowing) {
-            int slots = isGrowing ? LiveChunk.SLOTS_MAX : LiveChunk.SLOTS_MIN;
+            int slots = isGrowing ? LiveChunk.MAX_SLOTS : LiveChunk.MIN_SLOTS;
             chunk = new LiveChunk(entry.id().epoch(), entry.id().index(), slots);
         } else {
             chunk.reuse(entry.id().epoch(), entry.id().index());
         }
         chunk.insert(0, entry);
-        place(at, chunk);
+        insertChunk(position, chunk);
         return chunk;
     }
 
@@ -243,33 +244,33 @@ final class ChunkList {
      *
      * @return its place
      */
-    private int place(int at, LiveChunk chunk) {
-        if (at == end && head < end && end < array.length) {
+    private int insertChunk(int position, LiveChunk chunk) {
+        if (position == end && head < end && end < array.length) {
             array[end++] = chunk;
-            return at;
+            return position;
         }
-        structure++;
-        if (at == head && head > 0) {
+        modCount++;
+        if (position == head && head > 0) {
             array[--head] = chunk;
             return head;
         }
-        int to = at;
+        int insertPosition = position;
         if (end == array.length) {
-            to = at - head;
-            makeRoom();
-            to += head;
+            insertPosition = position - head;
+            growOrShift();
+            insertPosition += head;
         }
-        System.arraycopy(array, to, array, to + 1, end - to);
-        array[to] = chunk;
+        System.arraycopy(array, insertPosition, array, insertPosition + 1, end - insertPosition);
+        array[insertPosition] = chunk;
         end++;
-        return to;
+        return insertPosition;
     }
 
     /**
      * Moves the chunks so that there is room on both sides. Most room is at the end, because most new chunks are
      * appended.
      */
-    private void makeRoom() {
+    private void growOrShift() {
         int size = end - head;
         LiveChunk[] target = size > array.length / 2 ? new LiveChunk[2 * array.length] : array;
         int newHead = (target.length - size) / 8;
@@ -287,38 +288,38 @@ final class ChunkList {
      *
      * @return the place of the next chunk
      */
-    int tidy(int at) {
-        LiveChunk chunk = array[at];
-        if (chunk.live == 0) {
-            return drop(at);
+    int removeOrCompact(int position) {
+        LiveChunk chunk = array[position];
+        if (chunk.liveCount == 0) {
+            return removeChunk(position);
         }
-        if (at + 1 < end && chunk.count >= COMPACT_SLOTS_MIN && chunk.live <= chunk.count / 4) {
+        if (position + 1 < end && chunk.count >= MIN_SLOTS_TO_COMPACT && chunk.liveCount <= chunk.count / 4) {
             chunk.compact();
-            structure++;
+            modCount++;
         }
-        return at + 1;
+        return position + 1;
     }
 
-    private int drop(int at) {
-        LiveChunk chunk = array[at];
-        structure++;
-        if (chunk.slots() <= SPARE_SLOTS_MAX) {
-            spare = chunk;
+    private int removeChunk(int position) {
+        LiveChunk chunk = array[position];
+        modCount++;
+        if (chunk.slots() <= MAX_SPARE_SLOTS) {
+            spareChunk = chunk;
         }
-        if (at - head <= end - 1 - at) {
-            System.arraycopy(array, head, array, head + 1, at - head);
+        if (position - head <= end - 1 - position) {
+            System.arraycopy(array, head, array, head + 1, position - head);
             array[head++] = null;
-            at++;
+            position++;
         } else {
-            System.arraycopy(array, at + 1, array, at, end - 1 - at);
+            System.arraycopy(array, position + 1, array, position, end - 1 - position);
             array[--end] = null;
         }
         if (head == end) {
             head = 0;
             end = 0;
-            at = 0;
-            array = array.length > KEPT_CHUNKS_MAX ? new LiveChunk[2] : array;
+            position = 0;
+            array = array.length > MAX_RETAINED_CHUNKS ? new LiveChunk[2] : array;
         }
-        return at;
+        return position;
     }
 }

@@ -20,11 +20,11 @@ final class ConsumerRegistry {
     /** All consumers, in the order of their subscription. */
     private final Set<SubscriptionState> consumers = new LinkedHashSet<>();
     /** All subscriptions that may have unsettled deliveries, including cancelled and passive ones. */
-    private final Set<SubscriptionState> all = new LinkedHashSet<>();
+    private final Set<SubscriptionState> subscriptions = new LinkedHashSet<>();
 
     private final DeliveryScheduler scheduler = new DeliveryScheduler();
     /** Bridges that fetch messages for these consumers. Null without any, as for most queues. */
-    private @Nullable Set<Runnable> watching;
+    private @Nullable Set<Runnable> demandListeners;
 
     private boolean isSingleActive;
 
@@ -41,7 +41,7 @@ final class ConsumerRegistry {
      *
      * @throws SubscriptionRefusedException if this or another consumer is exclusive
      */
-    void admit(SubscriptionOptions options) {
+    void checkExclusivity(SubscriptionOptions options) {
         if (options.isPassive()) {
             return;
         }
@@ -57,10 +57,10 @@ final class ConsumerRegistry {
     }
 
     void add(SubscriptionState subscription) {
-        all.add(subscription);
+        subscriptions.add(subscription);
         if (!subscription.options().isPassive()) {
             consumers.add(subscription);
-            subscription.isChosen = !isSingleActive || consumers.size() == 1;
+            subscription.isActive = !isSingleActive || consumers.size() == 1;
             scheduler.add(subscription);
         }
     }
@@ -75,81 +75,81 @@ final class ConsumerRegistry {
             return false;
         }
         scheduler.remove(subscription);
-        if (isSingleActive && subscription.isChosen) {
-            choose();
+        if (isSingleActive && subscription.isActive) {
+            selectActiveConsumer();
         }
-        Set<Runnable> told = watching;
-        if (told != null && consumers.stream().allMatch(each -> each.priority() < 0)) {
-            watching = null;
-            told.forEach(Runnable::run);
+        Set<Runnable> listeners = demandListeners;
+        if (listeners != null && consumers.stream().allMatch(each -> each.priority() < 0)) {
+            demandListeners = null;
+            listeners.forEach(Runnable::run);
         }
         return consumers.isEmpty();
     }
 
     /** Removes a closed subscription. */
     void remove(SubscriptionState subscription) {
-        all.remove(subscription);
+        subscriptions.remove(subscription);
     }
 
     void setSingleActive(boolean isSingleActive) {
         this.isSingleActive = isSingleActive;
-        choose();
+        selectActiveConsumer();
     }
 
     /**
      * Chooses the single active consumer. The current one stays. If it is gone, the first consumer with the highest
      * priority follows.
      */
-    private void choose() {
+    private void selectActiveConsumer() {
         SubscriptionState active = null;
-        for (SubscriptionState each : consumers) {
+        for (SubscriptionState subscription : consumers) {
             boolean isBetter = active == null
-                    || (each.isChosen && !active.isChosen)
-                    || (each.isChosen == active.isChosen && each.priority() > active.priority());
-            active = isBetter ? each : active;
+                    || (subscription.isActive && !active.isActive)
+                    || (subscription.isActive == active.isActive && subscription.priority() > active.priority());
+            active = isBetter ? subscription : active;
         }
-        for (SubscriptionState each : consumers) {
-            each.isChosen = !isSingleActive || each == active;
-            scheduler.activate(each);
+        for (SubscriptionState subscription : consumers) {
+            subscription.isActive = !isSingleActive || subscription == active;
+            scheduler.activate(subscription);
         }
     }
 
-    /** @param ready messages that wait for a consumer */
-    QueueDemand demand(long ready, @Nullable Runnable whenConsumersLeave) {
+    /** @param readyCount messages that wait for a consumer */
+    QueueDemand demand(long readyCount, @Nullable Runnable onConsumersGone) {
         int count = 0;
-        boolean hasRoom = false;
-        for (SubscriptionState each : consumers) {
-            if (each.priority() >= 0) {
+        boolean hasCapacity = false;
+        for (SubscriptionState subscription : consumers) {
+            if (subscription.priority() >= 0) {
                 count++;
-                hasRoom |= each.canTake();
+                hasCapacity |= subscription.canTake();
             }
         }
-        if (count > 0 && whenConsumersLeave != null) {
-            watching = watching == null ? new HashSet<>() : watching;
-            watching.add(whenConsumersLeave);
+        if (count > 0 && onConsumersGone != null) {
+            demandListeners = demandListeners == null ? new HashSet<>() : demandListeners;
+            demandListeners.add(onConsumersGone);
         }
-        return new QueueDemand(ready, count, hasRoom);
+        return new QueueDemand(readyCount, count, hasCapacity);
     }
 
     int count() {
         return consumers.size();
     }
 
-    Collection<SubscriptionState> all() {
-        return all;
+    Collection<SubscriptionState> subscriptions() {
+        return subscriptions;
     }
 
     List<QueueStatistics.ConsumerStatistics> statistics() {
         List<QueueStatistics.ConsumerStatistics> list = new ArrayList<>(consumers.size());
-        for (SubscriptionState each : consumers) {
-            SubscriptionOptions options = each.options();
+        for (SubscriptionState subscription : consumers) {
+            SubscriptionOptions options = subscription.options();
             list.add(new QueueStatistics.ConsumerStatistics(
                     options.consumerId(),
                     options.consumerTag(),
                     options.isNoAck(),
                     options.isExclusive(),
                     options.prefetch(),
-                    each.isChosen));
+                    subscription.isActive));
         }
         return list;
     }

@@ -20,24 +20,24 @@ import org.jspecify.annotations.Nullable;
  * waiting ─(body in memory or read back)─► in flight ─committed─► Settled(dead-lettered) ─committed─► targets forget
  * </pre>
  *
- * Bounds: in flight ≤ {@link #IN_FLIGHT_MAX}, and what the {@link MessagePool} grants before a body is read or sent;
- * expiry and max-length pause at {@link #WAITING_MAX}; deliveries pause at
- * {@link #REJECTED_MAX}, which is reached when consumers reject everything. Letters that make no progress move to
+ * Bounds: in flight ≤ {@link #MAX_IN_FLIGHT}, and what the {@link MessagePool} grants before a body is read or sent;
+ * expiry and max-length pause at {@link #MAX_WAITING}; deliveries pause at
+ * {@link #MAX_REJECTED}, which is reached when consumers reject everything. Letters that make no progress move to
  * {@link Use#STALLED} if other queues wait for their memory.
  */
 final class DeadLetterForwarder {
-    static final int IN_FLIGHT_MAX = 256;
-    static final int WAITING_MAX = 1024;
+    static final int MAX_IN_FLIGHT = 256;
+    static final int MAX_WAITING = 1024;
     /** The bound for messages that consumers rejected. Each takes two small objects, so all take some megabytes. */
-    static final int REJECTED_MAX = 1 << 16;
+    static final int MAX_REJECTED = 1 << 16;
     /**
      * The bound for dead letters of refused publishes in flight. These messages are not in the queue. Further ones are
      * dropped.
      */
-    static final int REFUSED_MAX = 4096;
+    static final int MAX_REFUSED = 4096;
 
     /** A queue may always have one dead letter of this size in flight, even if unavailable targets block the pool. */
-    private static final int ASSURED_BYTES = 4 << 10;
+    private static final int GUARANTEED_BYTES = 4 << 10;
 
     private static final long STALL_CHECK_NANOS = 1_000_000_000;
     private static final int STALLED_AFTER_CHECKS = 2;
@@ -51,11 +51,11 @@ final class DeadLetterForwarder {
     private final LiveMessages live;
     private final BodyReader reader;
     private final DeadLetterSink sink;
-    private final SettleBatch settled;
-    private final Runnable goOn;
+    private final SettleBatch settleBatch;
+    private final Runnable onProgress;
     private final ArrayDeque<PendingDeadLetter> waiting = new ArrayDeque<>();
-    private final IdRangeSetBuilder settling = new IdRangeSetBuilder();
-    private final ArrayDeque<UncommittedSettle> left = new ArrayDeque<>();
+    private final IdRangeSetBuilder settlingIds = new IdRangeSetBuilder();
+    private final ArrayDeque<UncommittedSettle> uncommittedSettles = new ArrayDeque<>();
     private int inFlight;
     private int inFlightRefused;
     /** The bytes of the claim for the first waiting message; 0 without one. */
@@ -77,15 +77,15 @@ final class DeadLetterForwarder {
     private boolean isClosed;
     /** All messages before this one have left the queue, and that is committed. */
     private MessageId floor = MessageId.ZERO;
-    /** The next floor. It counts when {@link #nextFloorAfter} is committed. */
+    /** The next floor. It counts when {@link #nextFloorEvent} is committed. */
     private @Nullable MessageId nextFloor;
 
-    private MessageId nextFloorAfter = MessageId.ZERO;
+    private MessageId nextFloorEvent = MessageId.ZERO;
 
-    private record PendingDeadLetter(MessageId id, QueueEvent.Reason why) {}
+    private record PendingDeadLetter(MessageId id, QueueEvent.Reason reason) {}
 
     /** A message for which so many bytes are reserved. */
-    private record ReservedDeadLetter(PendingDeadLetter leaving, long bytes) {}
+    private record ReservedDeadLetter(PendingDeadLetter pending, long bytes) {}
 
     /** Dead letters whose settles are committed with this event. */
     private record UncommittedSettle(MessageId event, IdRangeSet deadLetters) {}
@@ -93,7 +93,7 @@ final class DeadLetterForwarder {
     /**
      * Creates an empty set of dead letters.
      *
-     * @param goOn called when a dead letter was committed or read from disk, or memory was granted
+     * @param onProgress called when a dead letter was committed or read from disk, or memory was granted
      */
     DeadLetterForwarder(
             SerialExecutor executor,
@@ -101,8 +101,8 @@ final class DeadLetterForwarder {
             BodyReader reader,
             DeadLetterSink sink,
             MessagePool pool,
-            SettleBatch settled,
-            Runnable goOn) {
+            SettleBatch settleBatch,
+            Runnable onProgress) {
         this.executor = executor;
         this.pool = pool;
         this.memory = pool.share(Use.DEAD_LETTERS);
@@ -110,17 +110,17 @@ final class DeadLetterForwarder {
         this.live = live;
         this.reader = reader;
         this.sink = sink;
-        this.settled = settled;
-        this.goOn = goOn;
+        this.settleBatch = settleBatch;
+        this.onProgress = onProgress;
     }
 
     boolean isFull() {
-        return waiting.size() >= WAITING_MAX;
+        return waiting.size() >= MAX_WAITING;
     }
 
     /** Whether consumers reject faster than the targets accept, so that deliveries must pause. */
-    boolean isOverfull() {
-        return waiting.size() >= REJECTED_MAX;
+    boolean shouldPauseDeliveries() {
+        return waiting.size() >= MAX_REJECTED;
     }
 
     /** The number of messages that wait for their target. */
@@ -128,31 +128,31 @@ final class DeadLetterForwarder {
         return waiting.size() + inFlight;
     }
 
-    boolean areInFlight() {
+    boolean hasInFlight() {
         return inFlight > 0 || isReading;
     }
 
     /** Adds a message that must leave the queue. It is no longer ready. */
-    void add(long epoch, long index, QueueEvent.Reason why) {
-        waiting.add(new PendingDeadLetter(new MessageId(epoch, index), why));
+    void add(long epoch, long index, QueueEvent.Reason reason) {
+        waiting.add(new PendingDeadLetter(new MessageId(epoch, index), reason));
     }
 
     /**
      * Sends a refused publish to the dead-letter exchange. It is in memory already and cannot wait on disk, so it overflows into
      * {@link Use#STALLED}, and further publishes are throttled.
      */
-    void rejected(Message message) {
+    void sendRefusedPublish(Message message) {
         int bytes = message.memoryBytes();
-        if (inFlightRefused < REFUSED_MAX && tryReserveRefused(bytes)) {
+        if (inFlightRefused < MAX_REFUSED && tryReserveRefused(bytes)) {
             inFlightRefused++;
             sink.deadLetter(null, message, QueueEvent.Reason.OVERFLOW, () -> onRefusedCommitted(bytes));
         } else {
-            sink.onRefusedDropped();
+            sink.onRefusedPublishDropped();
         }
     }
 
     private boolean tryReserveRefused(long bytes) {
-        if (memory.takeOrRefuse(bytes, false) || tryReserve(bytes)) {
+        if (memory.acquireOrRefuse(bytes, false) || tryReserve(bytes)) {
             addActive(bytes);
             return true;
         } else if (tryReserveStalled(bytes)) {
@@ -191,10 +191,10 @@ final class DeadLetterForwarder {
     }
 
     /** Sends waiting messages in their order, as far as the bounds allow. */
-    void send() {
+    void sendWaiting() {
         List<ReservedDeadLetter> batch = new ArrayList<>();
         List<BodyReader.Request> requests = new ArrayList<>();
-        while (!isReading && !isClosed && !waiting.isEmpty() && inFlight + batch.size() < IN_FLIGHT_MAX) {
+        while (!isReading && !isClosed && !waiting.isEmpty() && inFlight + batch.size() < MAX_IN_FLIGHT) {
             LiveMessage entry = live.get(waiting.element().id());
             if (entry == null) {
                 waiting.remove();
@@ -208,7 +208,7 @@ final class DeadLetterForwarder {
             ReservedDeadLetter next = new ReservedDeadLetter(waiting.remove(), bytes);
             Message message = entry.message();
             if (message != null && requests.isEmpty()) {
-                fly(next, message);
+                forward(next, message);
             } else {
                 batch.add(next);
                 requests.add(new BodyReader.Request(entry.id(), entry.position()));
@@ -221,7 +221,7 @@ final class DeadLetterForwarder {
 
         if (!batch.isEmpty()) {
             isReading = true;
-            reader.read(requests, messages -> completed(batch, messages));
+            reader.read(requests, messages -> onBodiesRead(batch, messages));
         }
     }
 
@@ -236,7 +236,7 @@ final class DeadLetterForwarder {
     }
 
     private void scheduleStallCheck() {
-        if (!isStallCheckScheduled && (activeBytes > ASSURED_BYTES || isOverflowing)) {
+        if (!isStallCheckScheduled && (activeBytes > GUARANTEED_BYTES || isOverflowing)) {
             isStallCheckScheduled = true;
             executor.schedule(this::checkForStall, STALL_CHECK_NANOS);
         }
@@ -262,7 +262,7 @@ final class DeadLetterForwarder {
     private boolean tryReserveStalled(long bytes) {
         boolean fits = pool.fitsIntoStalled(bytes);
         if (fits) {
-            stalledMemory.take(bytes);
+            stalledMemory.forceAcquire(bytes);
             stalledBytes += bytes;
         }
         return fits;
@@ -283,16 +283,16 @@ final class DeadLetterForwarder {
     private boolean tryReserve(long bytes) {
         boolean fits = !isClaimPending && memory.fits(bytes);
         if (fits) {
-            memory.take(bytes);
+            memory.forceAcquire(bytes);
         }
         return fits;
     }
 
-    /** Reserves memory for a message while no other is in flight. After false, {@link #goOn} runs when it is granted. */
+    /** Reserves memory for a message while no other is in flight. After false, {@link #onProgress} runs when it is granted. */
     private boolean claim(long bytes) {
         if (claimedBytes == 0) {
             // The pool never refuses a holder its first small message, which is no bound with thousands of queues.
-            claimedBytes = bytes <= ASSURED_BYTES ? bytes : Math.max(bytes, MessagePool.SMALL_BYTES + 1);
+            claimedBytes = bytes <= GUARANTEED_BYTES ? bytes : Math.max(bytes, MessagePool.SMALL_BYTES + 1);
             isClaimPending = !memory.claim(claimedBytes, () -> executor.execute(this::onClaimGranted));
         }
         if (isClaimPending) {
@@ -301,7 +301,7 @@ final class DeadLetterForwarder {
         if (claimedBytes > bytes) {
             memory.release(claimedBytes - bytes);
         } else if (claimedBytes < bytes) {
-            memory.take(bytes - claimedBytes);
+            memory.forceAcquire(bytes - claimedBytes);
         }
         claimedBytes = 0;
         return true;
@@ -309,43 +309,43 @@ final class DeadLetterForwarder {
 
     private void onClaimGranted() {
         isClaimPending = false;
-        goOn.run();
+        onProgress.run();
     }
 
-    private void completed(List<ReservedDeadLetter> batch, List<@Nullable Message> messages) {
+    private void onBodiesRead(List<ReservedDeadLetter> batch, List<@Nullable Message> messages) {
         isReading = false;
         if (isClosed) {
             return;
         }
 
         for (int i = 0; i < batch.size(); i++) {
-            ReservedDeadLetter each = batch.get(i);
-            LiveMessage entry = live.get(each.leaving().id());
+            ReservedDeadLetter letter = batch.get(i);
+            LiveMessage entry = live.get(letter.pending().id());
             Message message = entry != null && entry.message() != null ? entry.message() : messages.get(i);
             if (message != null) {
-                fly(each, message);
+                forward(letter, message);
             } else {
-                memory.release(each.bytes());
-                waiting.add(each.leaving());
+                memory.release(letter.bytes());
+                waiting.add(letter.pending());
             }
         }
-        goOn.run();
+        onProgress.run();
     }
 
-    private void fly(ReservedDeadLetter letter, Message message) {
+    private void forward(ReservedDeadLetter reserved, Message message) {
         inFlight++;
-        addActive(letter.bytes());
-        MessageId id = letter.leaving().id();
-        sink.deadLetter(id, message, letter.leaving().why(), () -> committed(id, letter.bytes()));
+        addActive(reserved.bytes());
+        MessageId id = reserved.pending().id();
+        sink.deadLetter(id, message, reserved.pending().reason(), () -> onCommitted(id, reserved.bytes()));
     }
 
-    private void committed(MessageId id, long reservedBytes) {
+    private void onCommitted(MessageId id, long reservedBytes) {
         if (!isClosed) {
             release(reservedBytes);
             inFlight--;
-            settled.add(id.epoch(), id.index(), QueueEvent.Reason.DEAD_LETTERED);
-            settling.add(id.epoch(), id.index());
-            goOn.run();
+            settleBatch.add(id.epoch(), id.index(), QueueEvent.Reason.DEAD_LETTERED);
+            settlingIds.add(id.epoch(), id.index());
+            onProgress.run();
         }
     }
 
@@ -354,48 +354,48 @@ final class DeadLetterForwarder {
      *
      * @param event the last event of the log, which is not older than the settles
      */
-    void logged(MessageId event) {
-        if (!settling.isEmpty()) {
-            left.add(new UncommittedSettle(event, settling.build()));
+    void onLogged(MessageId event) {
+        if (!settlingIds.isEmpty()) {
+            uncommittedSettles.add(new UncommittedSettle(event, settlingIds.build()));
         }
     }
 
     /**
      * All events up to a point are committed. Targets may forget the dead letters that were settled by then.
      *
-     * @param end the last event of the log
+     * @param logEnd the last event of the log
      */
-    void committed(MessageId point, MessageId end) {
-        UncommittedSettle first = left.peek();
-        if (first == null || first.event().compareTo(point) > 0) {
+    void onCommitted(MessageId commitPoint, MessageId logEnd) {
+        UncommittedSettle first = uncommittedSettles.peek();
+        if (first == null || first.event().compareTo(commitPoint) > 0) {
             return;
         }
-        moveFloor(point, end);
-        IdRangeSetBuilder all = new IdRangeSetBuilder();
-        while (first != null && first.event().compareTo(point) <= 0) {
-            IdRangeSet deadLetters = left.remove().deadLetters();
-            for (int run = 0; run < deadLetters.runCount(); run++) {
-                all.add(deadLetters.epoch(run), deadLetters.firstIndex(run), deadLetters.lastIndex(run));
+        advanceFloor(commitPoint, logEnd);
+        IdRangeSetBuilder committedIds = new IdRangeSetBuilder();
+        while (first != null && first.event().compareTo(commitPoint) <= 0) {
+            IdRangeSet deadLetters = uncommittedSettles.remove().deadLetters();
+            for (int range = 0; range < deadLetters.rangeCount(); range++) {
+                committedIds.add(deadLetters.epoch(range), deadLetters.firstIndex(range), deadLetters.lastIndex(range));
             }
-            first = left.peek();
+            first = uncommittedSettles.peek();
         }
-        sink.settled(all.build(), floor);
+        sink.onSettled(committedIds.build(), floor);
     }
 
     /**
      * Makes the oldest message the next floor. It counts only when the current end of the log is committed, because
      * until then a message that has left may return.
      */
-    private void moveFloor(MessageId point, MessageId end) {
+    private void advanceFloor(MessageId commitPoint, MessageId logEnd) {
         MessageId next = nextFloor;
-        if (next != null && nextFloorAfter.compareTo(point) <= 0) {
+        if (next != null && nextFloorEvent.compareTo(commitPoint) <= 0) {
             floor = next;
             next = null;
         }
         if (next == null) {
             LiveMessage oldest = live.first();
-            nextFloor = oldest == null ? new MessageId(end.epoch(), end.index() + 1) : oldest.id();
-            nextFloorAfter = end;
+            nextFloor = oldest == null ? new MessageId(logEnd.epoch(), logEnd.index() + 1) : oldest.id();
+            nextFloorEvent = logEnd;
         }
     }
 
@@ -407,7 +407,7 @@ final class DeadLetterForwarder {
     }
 
     /** A message has left a queue without a dead-letter exchange. */
-    void dropped(QueueEvent.Reason why) {
-        sink.dropped(why);
+    void onDropped(QueueEvent.Reason reason) {
+        sink.onDropped(reason);
     }
 }

@@ -8,32 +8,32 @@ import org.jspecify.annotations.Nullable;
 /** Takes the dead letters of a queue. Called on the queue's executor. */
 public interface DeadLetterSink {
     /** For queues without a dead-letter exchange. It is never called. */
-    DeadLetterSink NONE = (id, message, why, committed) -> {
+    DeadLetterSink NONE = (id, message, reason, onCommitted) -> {
         throw new IllegalStateException("a dead letter of a queue without dead-letter exchange");
     };
 
     /**
      * Publishes a message to the dead-letter exchange. The message stays in its queue, where no consumer gets it, until
-     * {@code committed} has run. A crash in between repeats the publish, which the target recognises by the id.
+     * {@code onCommitted} has run. A crash in between repeats the publish, which the target recognises by the id.
      *
      * @param id of the message in its queue; null for a publish that was rejected and never was in it
-     * @param committed to be run on the queue's executor, now or later, once, when all targets have committed, or there
+     * @param onCommitted to be run on the queue's executor, now or later, once, when all targets have committed, or there
      *     is none
      */
-    void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason why, Runnable committed);
+    void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted);
 
     /**
      * These dead letters have left their queue and the event is committed: targets may forget their ids.
      *
      * @param floor every message before it has left the queue, too
      */
-    default void settled(IdRangeSet deadLetters, MessageId floor) {}
+    default void onSettled(IdRangeSet deadLetters, MessageId floor) {}
 
     /** A message was removed that would be a dead letter, but the queue has no dead-letter exchange. */
-    default void dropped(QueueEvent.Reason why) {}
+    default void onDropped(QueueEvent.Reason reason) {}
 
     /** The dead letter of a refused publish was dropped, because too many are in flight. */
-    default void onRefusedDropped() {}
+    default void onRefusedPublishDropped() {}
 
     /** The leadership ends. No further dead letter is sent or settled. */
     default void close() {}

@@ -30,16 +30,16 @@ final class DeadlineScanner {
     /**
      * Marks messages as unacked whose deadline has come.
      *
-     * @return at most {@code max} of them, the earliest deadline first
+     * @return at most {@code maxCount} of them, the earliest deadline first
      */
-    List<MessageId> take(long nowMillis, int max) {
+    List<MessageId> takeDue(long nowMillis, int maxCount) {
         List<DueMessage> due = new ArrayList<>();
         MessageCursor cursor = new MessageCursor();
-        while (due.size() < max && live.findReady(cursor)) {
+        while (due.size() < maxCount && live.findReady(cursor)) {
             LiveChunk chunk = live.chunkAt(cursor);
             if (chunk.earliestDeadline() <= nowMillis) {
-                take(chunk, cursor, nowMillis, max, due);
-                chunk.measureDeadlines();
+                takeDue(chunk, cursor, nowMillis, maxCount, due);
+                chunk.recomputeEarliestDeadline();
             }
             live.skipChunk(cursor);
         }
@@ -49,13 +49,13 @@ final class DeadlineScanner {
                 .toList();
     }
 
-    private void take(LiveChunk chunk, MessageCursor cursor, long nowMillis, int max, List<DueMessage> due) {
-        for (int slot = cursor.slot; slot < chunk.count && due.size() < max; slot++) {
+    private void takeDue(LiveChunk chunk, MessageCursor cursor, long nowMillis, int maxCount, List<DueMessage> due) {
+        for (int slot = cursor.slot; slot < chunk.count && due.size() < maxCount; slot++) {
             if (chunk.isReady(slot) && chunk.deadline(slot) <= nowMillis) {
                 cursor.slot = slot;
                 cursor.index = chunk.indexAt(slot);
                 due.add(new DueMessage(chunk.deadline(slot), cursor.id()));
-                live.takeOut(cursor);
+                live.markUnacked(cursor);
             }
         }
     }

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class DeliveryBatch implements Runnable {
     private final Subscriber subscriber;
     private final SerialExecutor queueExecutor;
-    private final Consumer<DeliveryBatch> delivered;
+    private final Consumer<DeliveryBatch> onDelivered;
     private final List<Message> messages = new ArrayList<>();
     private final LongList numbers = new LongList();
-    /** The epoch and index of each message, beginning with the first one for which {@link #identify} was called. */
+    /** The epoch and index of each message, beginning with the first one for which {@link #setNextId} was called. */
     private @Nullable LongList ids;
 
     private long bytes;
@@ -28,12 +28,12 @@ final class DeliveryBatch implements Runnable {
     /**
      * Creates an empty batch.
      *
-     * @param delivered called on the queue's executor when the subscriber has the batch
+     * @param onDelivered called on the queue's executor when the subscriber has the batch
      */
-    DeliveryBatch(Subscriber subscriber, SerialExecutor queueExecutor, Consumer<DeliveryBatch> delivered) {
+    DeliveryBatch(Subscriber subscriber, SerialExecutor queueExecutor, Consumer<DeliveryBatch> onDelivered) {
         this.subscriber = subscriber;
         this.queueExecutor = queueExecutor;
-        this.delivered = delivered;
+        this.onDelivered = onDelivered;
     }
 
     void add(long number, Message message, boolean isRedelivered) {
@@ -46,14 +46,14 @@ final class DeliveryBatch implements Runnable {
      * Sets the id of the message that is added next. After the first call, it must be called for every message of the
      * batch.
      */
-    void identify(long epoch, long index) {
-        LongList known = ids;
-        if (known == null) {
-            known = new LongList();
-            ids = known;
+    void setNextId(long epoch, long index) {
+        LongList idList = ids;
+        if (idList == null) {
+            idList = new LongList();
+            ids = idList;
         }
-        known.add(epoch);
-        known.add(index);
+        idList.add(epoch);
+        idList.add(index);
     }
 
     int count() {
@@ -70,12 +70,12 @@ final class DeliveryBatch implements Runnable {
         for (int i = 0; i < messages.size(); i++) {
             long number = numbers.get(i);
             // If only the last messages of the batch have ids, the ids belong to these.
-            int at = ids == null ? -1 : 2 * i - (2 * messages.size() - ids.size());
-            if (ids != null && at >= 0) {
-                subscriber.identified(Math.abs(number), ids.get(at), ids.get(at + 1));
+            int idOffset = ids == null ? -1 : 2 * i - (2 * messages.size() - ids.size());
+            if (ids != null && idOffset >= 0) {
+                subscriber.onMessageId(Math.abs(number), ids.get(idOffset), ids.get(idOffset + 1));
             }
             subscriber.deliver(Math.abs(number), messages.get(i), number < 0);
         }
-        subscriber.executor().handOver(queueExecutor, () -> delivered.accept(this));
+        subscriber.executor().handOver(queueExecutor, () -> onDelivered.accept(this));
     }
 }

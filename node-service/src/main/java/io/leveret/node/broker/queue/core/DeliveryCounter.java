@@ -16,7 +16,7 @@ import java.util.Set;
 final class DeliveryCounter {
     private static final String HEADER = "x-delivery-count";
 
-    private static final int SPARE = 64;
+    private static final int PRUNE_SLACK = 64;
 
     private final LiveMessages live;
     private final Map<MessageId, Long> counts = new HashMap<>();
@@ -26,9 +26,9 @@ final class DeliveryCounter {
     }
 
     /** A consumer has returned the message. @return how often that has happened now */
-    long add(long epoch, long index) {
+    long increment(long epoch, long index) {
         // Messages leave the queue in many ways, so those that have left are looked for when they are the most.
-        if (counts.size() > 2 * live.count() + SPARE) {
+        if (counts.size() > 2 * live.count() + PRUNE_SLACK) {
             counts.keySet().removeIf(id -> live.get(id) == null);
         }
         return counts.merge(new MessageId(epoch, index), 1L, Long::sum);
@@ -40,7 +40,7 @@ final class DeliveryCounter {
     }
 
     /** The message as a consumer gets it. */
-    Message counted(Message message, long epoch, long index) {
+    Message withDeliveryCount(Message message, long epoch, long index) {
         Long count = counts.isEmpty() ? null : counts.get(new MessageId(epoch, index));
         if (count == null) {
             return message;

@@ -28,7 +28,7 @@ public final class DeliveryMemory {
     static final int MAX_SMALL_BYTES = MessagePool.SMALL_BYTES;
 
     private static final int MAX_MEDIUM_BYTES = 1 << 20;
-    private static final int QUOTAS = 4;
+    private static final int QUOTA_COUNT = 4;
     /** A larger quota would not make deliveries faster. */
     private static final long MAX_QUOTA_BYTES = 32L << 20;
 
@@ -89,7 +89,7 @@ public final class DeliveryMemory {
     /** Records a change of the send backlog. These bytes are in memory already, so they are never refused. */
     public synchronized void addBacklog(long delta) {
         backlogBytes += delta;
-        account(delta);
+        updateUsage(delta);
     }
 
     /** Whether the send backlog has reached its quota. Takes no lock. */
@@ -124,7 +124,7 @@ public final class DeliveryMemory {
     }
 
     private long quota() {
-        return Math.max(1, Math.min(MAX_QUOTA_BYTES, pool.limit(Use.DELIVERIES) / QUOTAS));
+        return Math.max(1, Math.min(MAX_QUOTA_BYTES, pool.limit(Use.DELIVERIES) / QUOTA_COUNT));
     }
 
     private boolean mayGrant(Lane lane) {
@@ -137,9 +137,9 @@ public final class DeliveryMemory {
         return Math.max(0, Math.max(quota / 2 - lane.bytes, Math.min(MAX_SMALL_BYTES, quota - lane.bytes)));
     }
 
-    private void account(long delta) {
+    private void updateUsage(long delta) {
         if (delta >= 0) {
-            share.take(delta);
+            share.forceAcquire(delta);
         } else {
             share.release(-delta);
         }
@@ -214,7 +214,7 @@ public final class DeliveryMemory {
                 if (delta != 0) {
                     bytes = newBytes;
                     lane.bytes += delta;
-                    account(delta);
+                    updateUsage(delta);
                 }
             }
         }

@@ -23,7 +23,7 @@ final class DeliveryScheduler {
     private static final class PriorityGroup {
         final int priority;
         final ArrayDeque<SubscriptionState> rotation = new ArrayDeque<>();
-        int members;
+        int memberCount;
 
         PriorityGroup(int priority) {
             this.priority = priority;
@@ -31,18 +31,18 @@ final class DeliveryScheduler {
     }
 
     void add(SubscriptionState subscription) {
-        group(subscription.priority()).members++;
+        getOrCreateGroup(subscription.priority()).memberCount++;
         activate(subscription);
     }
 
     void remove(SubscriptionState subscription) {
-        PriorityGroup group = group(subscription.priority());
-        group.members--;
+        PriorityGroup group = getOrCreateGroup(subscription.priority());
+        group.memberCount--;
         if (subscription.isInRotation) {
             group.rotation.remove(subscription);
             subscription.isInRotation = false;
         }
-        if (group.members == 0) {
+        if (group.memberCount == 0) {
             groups.remove(group);
         }
     }
@@ -51,7 +51,7 @@ final class DeliveryScheduler {
     void activate(SubscriptionState subscription) {
         if (!subscription.isInRotation && subscription.canTake()) {
             subscription.isInRotation = true;
-            group(subscription.priority()).rotation.addLast(subscription);
+            getOrCreateGroup(subscription.priority()).rotation.addLast(subscription);
         }
     }
 
@@ -88,16 +88,16 @@ final class DeliveryScheduler {
         return null;
     }
 
-    private PriorityGroup group(int priority) {
-        int at = 0;
-        while (at < groups.size() && groups.get(at).priority > priority) {
-            at++;
+    private PriorityGroup getOrCreateGroup(int priority) {
+        int index = 0;
+        while (index < groups.size() && groups.get(index).priority > priority) {
+            index++;
         }
-        if (at < groups.size() && groups.get(at).priority == priority) {
-            return groups.get(at);
+        if (index < groups.size() && groups.get(index).priority == priority) {
+            return groups.get(index);
         }
         PriorityGroup group = new PriorityGroup(priority);
-        groups.add(at, group);
+        groups.add(index, group);
         return group;
     }
 }

@@ -11,7 +11,7 @@ public interface LeaderSubscription extends Subscription {
      * Cancels, and takes back at once what the subscriber has not seen. So the next subscription gets it first, and in its
      * order, although the deliveries are still on their way.
      *
-     * @param seen the number of the last delivery that the subscriber has seen
+     * @param lastReceived the number of the last delivery that the subscriber has seen
      */
-    void cancel(long seen);
+    void cancel(long lastReceived);
 }

@@ -7,38 +7,38 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Up to {@link #SLOTS_MAX} messages of one epoch in the order of their ids. Each field is stored in its own array. A
+ * Up to {@link #MAX_SLOTS} messages of one epoch in the order of their ids. Each field is stored in its own array. A
  * message takes 17 bytes, 4 more while bodies are in memory, 1 more if the queue has priorities, 8 more if messages
  * have deadlines, and 4 more if messages have long properties.
  *
  * <p>The slot of a removed message stays and is marked as removed, until the chunk is compacted or removed itself.
  */
 final class LiveChunk {
-    static final int SLOTS_MAX = 512;
-    static final int SLOTS_MIN = 8;
+    static final int MAX_SLOTS = 512;
+    static final int MIN_SLOTS = 8;
 
     long epoch;
     /** The index that is stored as offset 0. */
-    private long base;
+    private long baseIndex;
     /** The number of slots in use, including removed ones. */
     int count;
     /** All slots before this one are removed. */
     int first;
 
-    int live;
+    int liveCount;
     /** The number of messages that are not out for delivery. */
-    int ready;
+    int readyCount;
     /** The number of messages whose content is in memory. */
-    int resident;
+    int residentCount;
 
     private int[] offsets;
     private long[] positions;
-    private int[] sizes;
+    private int[] bodySizes;
     private byte[] flags;
     private byte @Nullable [] priorities;
     private long @Nullable [] deadlines;
     /** The sizes of long properties. */
-    private int @Nullable [] headers;
+    private int @Nullable [] headerSizes;
 
     private @Nullable Message @Nullable [] messages;
     /** A {@link ChunkSnapshot} uses the arrays, so the next change needs new ones. */
@@ -55,34 +55,34 @@ final class LiveChunk {
      */
     record ChunkSnapshot(
             long epoch,
-            long base,
+            long baseIndex,
             int first,
             int count,
             int[] offsets,
             long[] positions,
-            int[] sizes,
+            int[] bodySizes,
             byte[] flags,
             byte @Nullable [] priorities,
             long @Nullable [] deadlines,
-            int @Nullable [] headers) {
-        void addPositions(LongList found, long from, long until) {
+            int @Nullable [] headerSizes) {
+        void addPositions(LongList result, long from, long until) {
             for (int slot = first; slot < count; slot++) {
                 long position = positions[slot];
-                if (position >= from && position < until && (flags[slot] & LiveMessage.GONE) == 0) {
-                    found.add(position);
+                if (position >= from && position < until && (flags[slot] & LiveMessage.REMOVED) == 0) {
+                    result.add(position);
                 }
             }
         }
 
         void forEach(Consumer<LiveMessage> visitor) {
             for (int slot = first; slot < count; slot++) {
-                if ((flags[slot] & LiveMessage.GONE) == 0) {
+                if ((flags[slot] & LiveMessage.REMOVED) == 0) {
                     visitor.accept(new LiveMessage(
-                            new MessageId(epoch, base + offsets[slot]),
+                            new MessageId(epoch, baseIndex + offsets[slot]),
                             positions[slot],
-                            sizes[slot],
-                            headers == null ? 0 : headers[slot],
-                            flags[slot] & LiveMessage.KEPT,
+                            bodySizes[slot],
+                            headerSizes == null ? 0 : headerSizes[slot],
+                            flags[slot] & LiveMessage.PRESERVED_FLAGS,
                             priorities == null ? 0 : priorities[slot] & 0xff,
                             deadlines == null ? LiveMessage.NEVER : deadlines[slot],
                             null));
@@ -92,14 +92,24 @@ final class LiveChunk {
     }
 
     /** Takes a constant time. The next change of this chunk copies it. */
-    ChunkSnapshot freeze() {
+    ChunkSnapshot snapshot() {
         isShared = true;
         return new ChunkSnapshot(
-                epoch, base, first, count, offsets, positions, sizes, flags, priorities, deadlines, headers);
+                epoch,
+                baseIndex,
+                first,
+                count,
+                offsets,
+                positions,
+                bodySizes,
+                flags,
+                priorities,
+                deadlines,
+                headerSizes);
     }
 
     /** Called before each change of an array that {@link ChunkSnapshot} has. */
-    private void own() {
+    private void copyIfShared() {
         if (isShared) {
             resize(offsets.length);
         }
@@ -110,7 +120,7 @@ final class LiveChunk {
         return lowestPosition < until && highestPosition >= from;
     }
 
-    private void widen(long position) {
+    private void extendPositionBounds(long position) {
         if (position != LiveMessage.NO_POSITION) {
             lowestPosition = Math.min(lowestPosition, position);
             highestPosition = Math.max(highestPosition, position);
@@ -118,34 +128,34 @@ final class LiveChunk {
     }
 
     /** Finds the range of the positions again after they have changed. */
-    void measurePositions() {
+    void recomputePositionBounds() {
         lowestPosition = Long.MAX_VALUE;
         highestPosition = Long.MIN_VALUE;
         for (int slot = first; slot < count; slot++) {
             if (isLive(slot)) {
-                widen(positions[slot]);
+                extendPositionBounds(positions[slot]);
             }
         }
     }
 
-    LiveChunk(long epoch, long base, int slots) {
+    LiveChunk(long epoch, long baseIndex, int slots) {
         this.epoch = epoch;
-        this.base = base;
+        this.baseIndex = baseIndex;
         offsets = new int[slots];
         positions = new long[slots];
-        sizes = new int[slots];
+        bodySizes = new int[slots];
         flags = new byte[slots];
     }
 
     /** Prepares an empty chunk for other messages. */
     void reuse(long newEpoch, long newBase) {
         epoch = newEpoch;
-        base = newBase;
+        baseIndex = newBase;
         count = 0;
         first = 0;
         priorities = null;
         deadlines = null;
-        headers = null;
+        headerSizes = null;
         earliestDeadline = LiveMessage.NEVER;
     }
 
@@ -154,44 +164,44 @@ final class LiveChunk {
     }
 
     long indexAt(int slot) {
-        return base + offsets[slot];
+        return baseIndex + offsets[slot];
     }
 
     /** The index of the first slot in use, even if its message was removed. The chunk must not be empty. */
     long firstIndex() {
-        return base + offsets[0];
+        return baseIndex + offsets[0];
     }
 
     /** The index of the last slot in use, even if its message was removed. The chunk must not be empty. */
     long lastIndex() {
-        return base + offsets[count - 1];
+        return baseIndex + offsets[count - 1];
     }
 
     /** Whether the index is close enough to the base to be stored in this chunk. */
-    boolean reaches(long index) {
-        long offset = index - base;
+    boolean canStoreIndex(long index) {
+        long offset = index - baseIndex;
         return offset >= Integer.MIN_VALUE && offset <= Integer.MAX_VALUE;
     }
 
     boolean isLive(int slot) {
-        return (flags[slot] & LiveMessage.GONE) == 0;
+        return (flags[slot] & LiveMessage.REMOVED) == 0;
     }
 
     boolean isReady(int slot) {
-        return (flags[slot] & (LiveMessage.GONE | LiveMessage.UNACKED)) == 0;
+        return (flags[slot] & (LiveMessage.REMOVED | LiveMessage.UNACKED)) == 0;
     }
 
-    boolean has(int slot, int flag) {
+    boolean hasFlag(int slot, int flag) {
         return (flags[slot] & flag) != 0;
     }
 
-    void raise(int slot, int flag) {
-        own();
+    void setFlag(int slot, int flag) {
+        copyIfShared();
         flags[slot] = (byte) (flags[slot] | flag);
     }
 
-    void lower(int slot, int flag) {
-        own();
+    void clearFlag(int slot, int flag) {
+        copyIfShared();
         flags[slot] = (byte) (flags[slot] & ~flag);
         earliestDeadline = Math.min(earliestDeadline, deadline(slot));
     }
@@ -201,17 +211,17 @@ final class LiveChunk {
     }
 
     void setPosition(int slot, long position) {
-        own();
+        copyIfShared();
         positions[slot] = position;
-        widen(position);
+        extendPositionBounds(position);
     }
 
     int bodyBytes(int slot) {
-        return sizes[slot];
+        return bodySizes[slot];
     }
 
     int headerBytes(int slot) {
-        return headers == null ? 0 : headers[slot];
+        return headerSizes == null ? 0 : headerSizes[slot];
     }
 
     /** The {@link Message#memoryBytes} of the message, or an estimate while it is on disk. */
@@ -236,7 +246,7 @@ final class LiveChunk {
     }
 
     /** Finds the earliest deadline of the ready messages again. */
-    void measureDeadlines() {
+    void recomputeEarliestDeadline() {
         earliestDeadline = LiveMessage.NEVER;
         for (int slot = first; slot < count; slot++) {
             if (isReady(slot)) {
@@ -251,11 +261,11 @@ final class LiveChunk {
     }
 
     void setMessage(int slot, @Nullable Message message) {
-        boolean isThere = messages != null && messages[slot] != null;
+        boolean wasResident = messages != null && messages[slot] != null;
         if (message == null) {
-            if (isThere && messages != null) {
+            if (wasResident && messages != null) {
                 messages[slot] = null;
-                resident--;
+                residentCount--;
             }
             return;
         }
@@ -263,13 +273,13 @@ final class LiveChunk {
             messages = new Message[offsets.length];
         }
         messages[slot] = message;
-        resident += isThere ? 0 : 1;
+        residentCount += wasResident ? 0 : 1;
     }
 
     /** Frees the message's content from memory. The array of contents is freed with the last of them. */
     void detach(int slot) {
         setMessage(slot, null);
-        if (resident == 0) {
+        if (residentCount == 0) {
             messages = null;
         }
     }
@@ -291,11 +301,11 @@ final class LiveChunk {
         int high = count - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            long found = indexAt(middle);
-            if (found == index) {
+            long middleIndex = indexAt(middle);
+            if (middleIndex == index) {
                 return middle;
             }
-            if (found < index) {
+            if (middleIndex < index) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
@@ -306,27 +316,27 @@ final class LiveChunk {
 
     /** Inserts the message in a new slot. There must be room. The caller updates the counts of the chunk. */
     void insert(int slot, LiveMessage entry) {
-        own();
+        copyIfShared();
         if (count == offsets.length) {
-            resize(Math.min(SLOTS_MAX, 2 * count));
+            resize(Math.min(MAX_SLOTS, 2 * count));
         }
         if (slot < count) {
-            shift(slot);
+            shiftRight(slot);
         }
         count++;
         first = Math.min(first, slot);
-        offsets[slot] = (int) (entry.id().index() - base);
-        flags[slot] = LiveMessage.GONE;
+        offsets[slot] = (int) (entry.id().index() - baseIndex);
+        flags[slot] = LiveMessage.REMOVED;
         fill(slot, entry);
     }
 
     /** Puts the message into a removed slot. */
     void fill(int slot, LiveMessage entry) {
-        own();
+        copyIfShared();
         positions[slot] = entry.position();
-        widen(entry.position());
-        sizes[slot] = entry.bodyBytes();
-        flags[slot] = (byte) (entry.flags() & LiveMessage.KEPT);
+        extendPositionBounds(entry.position());
+        bodySizes[slot] = entry.bodyBytes();
+        flags[slot] = (byte) (entry.flags() & LiveMessage.PRESERVED_FLAGS);
         if (entry.priority() != 0 && priorities == null) {
             priorities = new byte[offsets.length];
         }
@@ -341,11 +351,11 @@ final class LiveChunk {
             deadlines[slot] = entry.expiresAtMillis();
             earliestDeadline = Math.min(earliestDeadline, entry.expiresAtMillis());
         }
-        if (entry.headerBytes() != 0 && headers == null) {
-            headers = new int[offsets.length];
+        if (entry.headerBytes() != 0 && headerSizes == null) {
+            headerSizes = new int[offsets.length];
         }
-        if (headers != null) {
-            headers[slot] = entry.headerBytes();
+        if (headerSizes != null) {
+            headerSizes[slot] = entry.headerBytes();
         }
         first = Math.min(first, slot);
         setMessage(slot, entry.message());
@@ -355,9 +365,9 @@ final class LiveChunk {
         return new LiveMessage(
                 new MessageId(epoch, indexAt(slot)),
                 positions[slot],
-                sizes[slot],
+                bodySizes[slot],
                 headerBytes(slot),
-                flags[slot] & LiveMessage.KEPT,
+                flags[slot] & LiveMessage.PRESERVED_FLAGS,
                 priority(slot),
                 deadline(slot),
                 message(slot));
@@ -365,9 +375,9 @@ final class LiveChunk {
 
     /** Marks the slot as removed and frees its content. */
     void clear(int slot) {
-        own();
+        copyIfShared();
         setMessage(slot, null);
-        flags[slot] = LiveMessage.GONE;
+        flags[slot] = LiveMessage.REMOVED;
         if (slot == first) {
             while (first < count && !isLive(first)) {
                 first++;
@@ -377,19 +387,19 @@ final class LiveChunk {
 
     /** Deletes the removed slots, and frees memory. */
     void compact() {
-        own();
-        int kept = 0;
+        copyIfShared();
+        int liveSlots = 0;
         for (int slot = first; slot < count; slot++) {
             if (isLive(slot)) {
-                copy(slot, kept++);
+                copySlot(slot, liveSlots++);
             }
         }
         if (messages != null) {
-            Arrays.fill(messages, kept, count, null);
+            Arrays.fill(messages, liveSlots, count, null);
         }
-        count = kept;
+        count = liveSlots;
         first = 0;
-        resize(Math.max(SLOTS_MIN, kept));
+        resize(Math.max(MIN_SLOTS, liveSlots));
     }
 
     /** Moves the slots from here to the end into a new chunk. Both chunks are counted again. */
@@ -398,8 +408,8 @@ final class LiveChunk {
         right.count = count - from;
         for (int slot = from; slot < count; slot++) {
             int to = slot - from;
-            right.offsets[to] = (int) (indexAt(slot) - right.base);
-            right.take(to, this, slot);
+            right.offsets[to] = (int) (indexAt(slot) - right.baseIndex);
+            right.copySlotFrom(to, this, slot);
             setMessage(slot, null);
         }
         count = from;
@@ -409,22 +419,22 @@ final class LiveChunk {
     }
 
     private void recount() {
-        live = 0;
-        ready = 0;
-        resident = 0;
+        liveCount = 0;
+        readyCount = 0;
+        residentCount = 0;
         first = count;
         for (int slot = count - 1; slot >= 0; slot--) {
-            live += isLive(slot) ? 1 : 0;
-            ready += isReady(slot) ? 1 : 0;
-            resident += message(slot) != null ? 1 : 0;
+            liveCount += isLive(slot) ? 1 : 0;
+            readyCount += isReady(slot) ? 1 : 0;
+            residentCount += message(slot) != null ? 1 : 0;
             first = isLive(slot) ? slot : first;
         }
     }
 
-    private void take(int slot, LiveChunk other, int from) {
+    private void copySlotFrom(int slot, LiveChunk other, int from) {
         positions[slot] = other.positions[from];
-        widen(positions[slot]);
-        sizes[slot] = other.sizes[from];
+        extendPositionBounds(positions[slot]);
+        bodySizes[slot] = other.bodySizes[from];
         flags[slot] = other.flags[from];
         if (other.priorities != null) {
             priorities = priorities == null ? new byte[offsets.length] : priorities;
@@ -435,9 +445,9 @@ final class LiveChunk {
             deadlines[slot] = other.deadlines[from];
             earliestDeadline = Math.min(earliestDeadline, deadlines[slot]);
         }
-        if (other.headers != null) {
-            headers = headers == null ? new int[offsets.length] : headers;
-            headers[slot] = other.headers[from];
+        if (other.headerSizes != null) {
+            headerSizes = headerSizes == null ? new int[offsets.length] : headerSizes;
+            headerSizes[slot] = other.headerSizes[from];
         }
         Message message = other.message(from);
         if (message != null) {
@@ -445,10 +455,10 @@ final class LiveChunk {
         }
     }
 
-    private void copy(int from, int to) {
+    private void copySlot(int from, int to) {
         offsets[to] = offsets[from];
         positions[to] = positions[from];
-        sizes[to] = sizes[from];
+        bodySizes[to] = bodySizes[from];
         flags[to] = flags[from];
         if (priorities != null) {
             priorities[to] = priorities[from];
@@ -456,31 +466,31 @@ final class LiveChunk {
         if (deadlines != null) {
             deadlines[to] = deadlines[from];
         }
-        if (headers != null) {
-            headers[to] = headers[from];
+        if (headerSizes != null) {
+            headerSizes[to] = headerSizes[from];
         }
         if (messages != null) {
             messages[to] = messages[from];
         }
     }
 
-    private void shift(int slot) {
-        int moved = count - slot;
-        System.arraycopy(offsets, slot, offsets, slot + 1, moved);
-        System.arraycopy(positions, slot, positions, slot + 1, moved);
-        System.arraycopy(sizes, slot, sizes, slot + 1, moved);
-        System.arraycopy(flags, slot, flags, slot + 1, moved);
+    private void shiftRight(int slot) {
+        int slotsToMove = count - slot;
+        System.arraycopy(offsets, slot, offsets, slot + 1, slotsToMove);
+        System.arraycopy(positions, slot, positions, slot + 1, slotsToMove);
+        System.arraycopy(bodySizes, slot, bodySizes, slot + 1, slotsToMove);
+        System.arraycopy(flags, slot, flags, slot + 1, slotsToMove);
         if (priorities != null) {
-            System.arraycopy(priorities, slot, priorities, slot + 1, moved);
+            System.arraycopy(priorities, slot, priorities, slot + 1, slotsToMove);
         }
         if (deadlines != null) {
-            System.arraycopy(deadlines, slot, deadlines, slot + 1, moved);
+            System.arraycopy(deadlines, slot, deadlines, slot + 1, slotsToMove);
         }
-        if (headers != null) {
-            System.arraycopy(headers, slot, headers, slot + 1, moved);
+        if (headerSizes != null) {
+            System.arraycopy(headerSizes, slot, headerSizes, slot + 1, slotsToMove);
         }
         if (messages != null) {
-            System.arraycopy(messages, slot, messages, slot + 1, moved);
+            System.arraycopy(messages, slot, messages, slot + 1, slotsToMove);
             messages[slot] = null;
         }
     }
@@ -490,11 +500,11 @@ final class LiveChunk {
         isShared = false;
         offsets = Arrays.copyOf(offsets, slots);
         positions = Arrays.copyOf(positions, slots);
-        sizes = Arrays.copyOf(sizes, slots);
+        bodySizes = Arrays.copyOf(bodySizes, slots);
         flags = Arrays.copyOf(flags, slots);
         priorities = priorities == null ? null : Arrays.copyOf(priorities, slots);
         deadlines = deadlines == null ? null : Arrays.copyOf(deadlines, slots);
-        headers = headers == null ? null : Arrays.copyOf(headers, slots);
+        headerSizes = headerSizes == null ? null : Arrays.copyOf(headerSizes, slots);
         messages = messages == null ? null : Arrays.copyOf(messages, slots);
     }
 }

@@ -45,9 +45,9 @@ public record LiveMessage(
     /** The body was read from disk for a delivery. It is freed again after the delivery. */
     static final int READ_BACK = 1 << 4;
     /** The slot's message was removed. */
-    static final int GONE = 1 << 5;
+    static final int REMOVED = 1 << 5;
     /** The flags that a message keeps when it leaves {@link LiveMessages}. */
-    static final int KEPT = PERSISTENT | REDELIVERED | HAS_ORIGIN;
+    static final int PRESERVED_FLAGS = PERSISTENT | REDELIVERED | HAS_ORIGIN;
 
     /** A message whose properties are in memory, or are short. */
     public LiveMessage(
@@ -58,10 +58,10 @@ public record LiveMessage(
             int priority,
             long expiresAtMillis,
             @Nullable Message message) {
-        this(id, position, bodyBytes, longHeader(message), flags, priority, expiresAtMillis, message);
+        this(id, position, bodyBytes, longHeaderBytes(message), flags, priority, expiresAtMillis, message);
     }
 
-    private static int longHeader(@Nullable Message message) {
+    private static int longHeaderBytes(@Nullable Message message) {
         int bytes = message == null ? 0 : message.header().length;
         return bytes < LONG_HEADER_BYTES ? 0 : bytes;
     }
@@ -94,7 +94,7 @@ public record LiveMessage(
     }
 
     /** The same message at another position in the journal. */
-    public LiveMessage at(long newPosition) {
+    public LiveMessage withPosition(long newPosition) {
         return new LiveMessage(id, newPosition, bodyBytes, headerBytes, flags, priority, expiresAtMillis, message);
     }
 
@@ -104,7 +104,7 @@ public record LiveMessage(
     }
 
     /** The same message, marked as redelivered. */
-    public LiveMessage redelivered() {
+    public LiveMessage asRedelivered() {
         return new LiveMessage(
                 id, position, bodyBytes, headerBytes, flags | REDELIVERED, priority, expiresAtMillis, message);
     }

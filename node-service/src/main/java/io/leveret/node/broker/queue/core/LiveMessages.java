@@ -29,14 +29,14 @@ public final class LiveMessages {
 
     private long count;
     private long bytes;
-    private long ready;
+    private long readyCount;
     private long readyBytes;
-    private long persistent;
+    private long persistentCount;
     private long persistentBytes;
     private final PriorityCounts readyByPriority = new PriorityCounts();
-    private long resident;
+    private long residentCount;
     private long residentBytes;
-    private int readBack;
+    private int readBackCount;
     private long readBackBytes;
 
     /**
@@ -49,18 +49,18 @@ public final class LiveMessages {
         if (chunk == null) {
             return false;
         }
-        chunk.live++;
-        chunk.ready++;
+        chunk.liveCount++;
+        chunk.readyCount++;
         count++;
         bytes += entry.bodyBytes();
-        ready++;
+        readyCount++;
         readyBytes += entry.bodyBytes();
         readyByPriority.add(entry.priority());
-        persistent += entry.isPersistent() ? 1 : 0;
+        persistentCount += entry.isPersistent() ? 1 : 0;
         persistentBytes += entry.isPersistent() ? entry.bodyBytes() : 0;
         Message message = entry.message();
         if (message != null) {
-            resident++;
+            residentCount++;
             residentBytes += message.memoryBytes();
         }
         return true;
@@ -78,67 +78,69 @@ public final class LiveMessages {
     }
 
     /** Removes all messages with these ids, and gives each to the consumer in order. */
-    public void removeAll(IdRangeSet ids, Consumer<LiveMessage> removed) {
-        for (int run = 0; run < ids.runCount(); run++) {
-            removeRange(ids.epoch(run), ids.firstIndex(run), ids.lastIndex(run), removed);
+    public void removeAll(IdRangeSet ids, Consumer<LiveMessage> onRemoved) {
+        for (int range = 0; range < ids.rangeCount(); range++) {
+            removeRange(ids.epoch(range), ids.firstIndex(range), ids.lastIndex(range), onRemoved);
         }
     }
 
-    private void removeRange(long epoch, long first, long last, Consumer<LiveMessage> removed) {
-        int at = Math.max(chunks.floor(epoch, first), chunks.head());
-        while (at < chunks.end()) {
-            LiveChunk chunk = chunks.at(at);
+    private void removeRange(long epoch, long first, long last, Consumer<LiveMessage> onRemoved) {
+        int chunkPosition = Math.max(chunks.floor(epoch, first), chunks.head());
+        while (chunkPosition < chunks.end()) {
+            LiveChunk chunk = chunks.get(chunkPosition);
             if (chunk.epoch > epoch || (chunk.epoch == epoch && chunk.firstIndex() > last)) {
                 return;
             }
             if (chunk.epoch < epoch) {
-                at++;
+                chunkPosition++;
                 continue;
             }
-            int found = chunk.find(first);
-            for (int slot = found < 0 ? -1 - found : found; slot < chunk.count && chunk.indexAt(slot) <= last; slot++) {
+            int firstSlot = chunk.find(first);
+            for (int slot = firstSlot < 0 ? -1 - firstSlot : firstSlot;
+                    slot < chunk.count && chunk.indexAt(slot) <= last;
+                    slot++) {
                 if (chunk.isLive(slot)) {
                     LiveMessage entry = chunk.entry(slot);
-                    forget(chunk, slot, entry);
-                    removed.accept(entry);
+                    removeSlot(chunk, slot, entry);
+                    onRemoved.accept(entry);
                 }
             }
-            at = chunks.tidy(at);
+            chunkPosition = chunks.removeOrCompact(chunkPosition);
         }
     }
 
-    private void forget(LiveChunk chunk, int slot, LiveMessage entry) {
+    private void removeSlot(LiveChunk chunk, int slot, LiveMessage entry) {
         if (chunk.isReady(slot)) {
-            chunk.ready--;
-            ready--;
+            chunk.readyCount--;
+            readyCount--;
             readyBytes -= entry.bodyBytes();
             readyByPriority.remove(entry.priority());
         }
         Message message = entry.message();
         if (message != null) {
-            unload(chunk, slot, message);
+            recordEviction(chunk, slot, message);
         }
         chunk.clear(slot);
-        chunk.live--;
+        chunk.liveCount--;
         count--;
         bytes -= entry.bodyBytes();
-        persistent -= entry.isPersistent() ? 1 : 0;
+        persistentCount -= entry.isPersistent() ? 1 : 0;
         persistentBytes -= entry.isPersistent() ? entry.bodyBytes() : 0;
     }
 
     public boolean contains(MessageId id) {
-        return chunks.locate(id.epoch(), id.index()) != ChunkList.NOWHERE;
+        return chunks.locate(id.epoch(), id.index()) != ChunkList.NOT_FOUND;
     }
 
     /** Whether the message is here and not out for delivery. */
     public boolean isReady(MessageId id) {
-        long place = chunks.locate(id.epoch(), id.index());
-        return place != ChunkList.NOWHERE && chunks.chunk(place).isReady(ChunkList.slot(place));
+        long location = chunks.locate(id.epoch(), id.index());
+        return location != ChunkList.NOT_FOUND && chunks.chunk(location).isReady(ChunkList.slot(location));
     }
 
     public @Nullable LiveMessage get(MessageId id) {
-        long place = chunks.locate(id.epoch(), id.index());
-        return place == ChunkList.NOWHERE ? null : chunks.chunk(place).entry(ChunkList.slot(place));
+        long location = chunks.locate(id.epoch(), id.index());
+        return location == ChunkList.NOT_FOUND ? null : chunks.chunk(location).entry(ChunkList.slot(location));
     }
 
     public @Nullable LiveMessage first() {
@@ -151,53 +153,53 @@ public final class LiveMessages {
     public @Nullable LiveMessage next(MessageId after) {
         MessageCursor cursor = new MessageCursor();
         cursor.moveTo(after.epoch(), after.index() + 1);
-        return find(cursor) ? chunks.at(cursor.chunk).entry(cursor.slot) : null;
+        return find(cursor) ? chunks.get(cursor.chunk).entry(cursor.slot) : null;
     }
 
     /** So many messages with the highest ids, the highest first. */
-    public List<LiveMessage> newest(int wanted) {
-        return chunks.newest(wanted);
+    public List<LiveMessage> newest(int maxCount) {
+        return chunks.newest(maxCount);
     }
 
     /** Visits all messages in order. They must not change meanwhile. */
     public void forEach(Consumer<LiveMessage> visitor) {
         MessageCursor cursor = new MessageCursor();
         while (find(cursor)) {
-            visitor.accept(chunks.at(cursor.chunk).entry(cursor.slot));
+            visitor.accept(chunks.get(cursor.chunk).entry(cursor.slot));
             skip(cursor);
         }
     }
 
     /** The ids of the messages between these two, both included. */
-    public IdRangeSet runs(MessageId from, MessageId to) {
-        IdRangeSetBuilder runs = new IdRangeSetBuilder();
+    public IdRangeSet ids(MessageId from, MessageId to) {
+        IdRangeSetBuilder builder = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();
         cursor.moveTo(from.epoch(), from.index());
         while (find(cursor)
                 && (cursor.epoch < to.epoch() || (cursor.epoch == to.epoch() && cursor.index <= to.index()))) {
-            runs.add(cursor.epoch, cursor.index);
+            builder.add(cursor.epoch, cursor.index);
             skip(cursor);
         }
-        return runs.build();
+        return builder.build();
     }
 
     /** The ids of this set that have a message here. */
-    IdRangeSet held(IdRangeSet ids) {
-        IdRangeSetBuilder held = new IdRangeSetBuilder();
+    IdRangeSet filterPresent(IdRangeSet ids) {
+        IdRangeSetBuilder present = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();
-        for (int run = 0; run < ids.runCount(); run++) {
-            cursor.moveTo(ids.epoch(run), ids.firstIndex(run));
-            while (find(cursor) && cursor.epoch == ids.epoch(run) && cursor.index <= ids.lastIndex(run)) {
-                held.add(cursor.epoch, cursor.index);
+        for (int range = 0; range < ids.rangeCount(); range++) {
+            cursor.moveTo(ids.epoch(range), ids.firstIndex(range));
+            while (find(cursor) && cursor.epoch == ids.epoch(range) && cursor.index <= ids.lastIndex(range)) {
+                present.add(cursor.epoch, cursor.index);
                 skip(cursor);
             }
         }
-        return held.build();
+        return present.build();
     }
 
     /** The ids of all messages. */
-    public IdRangeSet runs() {
-        return runs(MessageId.ZERO, new MessageId(Long.MAX_VALUE, Long.MAX_VALUE));
+    public IdRangeSet ids() {
+        return ids(MessageId.ZERO, new MessageId(Long.MAX_VALUE, Long.MAX_VALUE));
     }
 
     /**
@@ -211,11 +213,11 @@ public final class LiveMessages {
 
     /** The same as {@link #setPosition(MessageId, long)}, without an object for the id. */
     public boolean setPosition(long epoch, long index, long position) {
-        long place = chunks.locate(epoch, index);
-        if (place == ChunkList.NOWHERE) {
+        long location = chunks.locate(epoch, index);
+        if (location == ChunkList.NOT_FOUND) {
             return false;
         }
-        chunks.chunk(place).setPosition(ChunkList.slot(place), position);
+        chunks.chunk(location).setPosition(ChunkList.slot(location), position);
         return true;
     }
 
@@ -228,39 +230,42 @@ public final class LiveMessages {
      * Stores the new positions of records that the journal has copied. Visits only chunks with such positions, so the
      * time depends on their number.
      *
-     * @param from the old positions, ascending
-     * @param to the new position for each old one
-     * @param gone gets the new positions of records whose messages are no longer here
+     * @param oldPositions the old positions, ascending
+     * @param newPositions the new position for each old one
+     * @param onOrphaned gets the new positions of records whose messages are no longer here
      */
-    public void relocate(long[] from, long[] to, LongConsumer gone) {
-        if (from.length == 0) {
+    public void relocate(long[] oldPositions, long[] newPositions, LongConsumer onOrphaned) {
+        if (oldPositions.length == 0) {
             return;
         }
-        boolean[] isFound = new boolean[from.length];
+        boolean[] isFound = new boolean[oldPositions.length];
         int next = 0;
-        for (int at = chunks.head(); at < chunks.end(); at++) {
-            LiveChunk chunk = chunks.at(at);
-            if (!chunk.mayHavePositionIn(from[0], from[from.length - 1] + 1)) {
+        for (int chunkPosition = chunks.head(); chunkPosition < chunks.end(); chunkPosition++) {
+            LiveChunk chunk = chunks.get(chunkPosition);
+            if (!chunk.mayHavePositionIn(oldPositions[0], oldPositions[oldPositions.length - 1] + 1)) {
                 continue;
             }
             for (int slot = chunk.first; slot < chunk.count; slot++) {
                 long position = chunk.position(slot);
-                if (position >= from[0] && position <= from[from.length - 1] && chunk.isLive(slot)) {
+                if (position >= oldPositions[0]
+                        && position <= oldPositions[oldPositions.length - 1]
+                        && chunk.isLive(slot)) {
                     // Messages are mostly in the order of their records.
-                    int moved =
-                            next < from.length && from[next] == position ? next : Arrays.binarySearch(from, position);
-                    if (moved >= 0) {
-                        chunk.setPosition(slot, to[moved]);
-                        isFound[moved] = true;
-                        next = moved + 1;
+                    int matchIndex = next < oldPositions.length && oldPositions[next] == position
+                            ? next
+                            : Arrays.binarySearch(oldPositions, position);
+                    if (matchIndex >= 0) {
+                        chunk.setPosition(slot, newPositions[matchIndex]);
+                        isFound[matchIndex] = true;
+                        next = matchIndex + 1;
                     }
                 }
             }
-            chunk.measurePositions();
+            chunk.recomputePositionBounds();
         }
-        for (int i = 0; i < from.length; i++) {
+        for (int i = 0; i < oldPositions.length; i++) {
             if (!isFound[i]) {
-                gone.accept(to[i]);
+                onOrphaned.accept(newPositions[i]);
             }
         }
     }
@@ -271,15 +276,15 @@ public final class LiveMessages {
      * @return false if there is no such message
      */
     public boolean attach(MessageId id, Message message) {
-        long place = chunks.locate(id.epoch(), id.index());
-        if (place == ChunkList.NOWHERE) {
+        long location = chunks.locate(id.epoch(), id.index());
+        if (location == ChunkList.NOT_FOUND) {
             return false;
         }
-        LiveChunk chunk = chunks.chunk(place);
-        int slot = ChunkList.slot(place);
+        LiveChunk chunk = chunks.chunk(location);
+        int slot = ChunkList.slot(location);
         if (chunk.message(slot) == null) {
             chunk.setMessage(slot, message);
-            resident++;
+            residentCount++;
             residentBytes += message.memoryBytes();
         }
         return true;
@@ -291,8 +296,8 @@ public final class LiveMessages {
      * @return false if there is no such message, or it is not on disk
      */
     public boolean detach(MessageId id) {
-        long place = chunks.locate(id.epoch(), id.index());
-        return place != ChunkList.NOWHERE && detach(chunks.chunk(place), ChunkList.slot(place));
+        long location = chunks.locate(id.epoch(), id.index());
+        return location != ChunkList.NOT_FOUND && detach(chunks.chunk(location), ChunkList.slot(location));
     }
 
     private boolean detach(LiveChunk chunk, int slot) {
@@ -302,18 +307,18 @@ public final class LiveMessages {
         }
         if (message != null) {
             chunk.detach(slot);
-            unload(chunk, slot, message);
+            recordEviction(chunk, slot, message);
         }
         return true;
     }
 
     /** Updates the counters for a body that leaves memory. */
-    private void unload(LiveChunk chunk, int slot, Message message) {
-        resident--;
+    private void recordEviction(LiveChunk chunk, int slot, Message message) {
+        residentCount--;
         residentBytes -= message.memoryBytes();
-        if (chunk.has(slot, LiveMessage.READ_BACK)) {
-            chunk.lower(slot, LiveMessage.READ_BACK);
-            readBack--;
+        if (chunk.hasFlag(slot, LiveMessage.READ_BACK)) {
+            chunk.clearFlag(slot, LiveMessage.READ_BACK);
+            readBackCount--;
             readBackBytes -= message.memoryBytes();
         }
     }
@@ -321,10 +326,10 @@ public final class LiveMessages {
     /** Marks all messages with these ids as delivered before. */
     void markRedelivered(IdRangeSet ids) {
         MessageCursor cursor = new MessageCursor();
-        for (int run = 0; run < ids.runCount(); run++) {
-            cursor.moveTo(ids.epoch(run), ids.firstIndex(run));
-            while (find(cursor) && cursor.epoch == ids.epoch(run) && cursor.index <= ids.lastIndex(run)) {
-                chunks.at(cursor.chunk).raise(cursor.slot, LiveMessage.REDELIVERED);
+        for (int range = 0; range < ids.rangeCount(); range++) {
+            cursor.moveTo(ids.epoch(range), ids.firstIndex(range));
+            while (find(cursor) && cursor.epoch == ids.epoch(range) && cursor.index <= ids.lastIndex(range)) {
+                chunks.get(cursor.chunk).setFlag(cursor.slot, LiveMessage.REDELIVERED);
                 skip(cursor);
             }
         }
@@ -340,7 +345,7 @@ public final class LiveMessages {
     }
 
     public long persistentCount() {
-        return persistent;
+        return persistentCount;
     }
 
     /** The timestamp property of the oldest message. Null if it has none, or if its properties are not in memory. */
@@ -357,7 +362,7 @@ public final class LiveMessages {
 
     /** The number of messages whose content is in memory. */
     public long residentCount() {
-        return resident;
+        return residentCount;
     }
 
     /** The bytes that the contents in memory take. */
@@ -367,7 +372,7 @@ public final class LiveMessages {
 
     /** The number of messages that are not out for delivery. */
     public long readyCount() {
-        return ready;
+        return readyCount;
     }
 
     /** The bytes of the bodies that are not out for delivery. */
@@ -403,37 +408,37 @@ public final class LiveMessages {
 
     /** Moves a cursor past the chunk of its message. */
     void skipChunk(MessageCursor cursor) {
-        LiveChunk chunk = chunks.at(cursor.chunk);
+        LiveChunk chunk = chunks.get(cursor.chunk);
         cursor.slot = chunk.count;
         cursor.index = chunk.lastIndex() + 1;
     }
 
     LiveChunk chunkAt(MessageCursor cursor) {
-        return chunks.at(cursor.chunk);
+        return chunks.get(cursor.chunk);
     }
 
     /** Marks the message at the cursor as unacked: it is delivered. */
-    void takeOut(MessageCursor cursor) {
-        LiveChunk chunk = chunks.at(cursor.chunk);
+    void markUnacked(MessageCursor cursor) {
+        LiveChunk chunk = chunks.get(cursor.chunk);
         if (!chunk.isReady(cursor.slot)) {
             throw new IllegalStateException("a message is delivered twice");
         }
-        chunk.raise(cursor.slot, LiveMessage.UNACKED);
-        chunk.ready--;
-        ready--;
+        chunk.setFlag(cursor.slot, LiveMessage.UNACKED);
+        chunk.readyCount--;
+        readyCount--;
         readyBytes -= chunk.bodyBytes(cursor.slot);
         readyByPriority.remove(chunk.priority(cursor.slot));
     }
 
     /** The highest priority of a ready message; 0 if there is none. */
     int topPriority() {
-        return readyByPriority.top();
+        return readyByPriority.highestPriority();
     }
 
     /** The priority of a message; 0 if it is not here. */
     int priority(MessageId id) {
-        long place = chunks.locate(id.epoch(), id.index());
-        return place == ChunkList.NOWHERE ? 0 : chunks.chunk(place).priority(ChunkList.slot(place));
+        long location = chunks.locate(id.epoch(), id.index());
+        return location == ChunkList.NOT_FOUND ? 0 : chunks.chunk(location).priority(ChunkList.slot(location));
     }
 
     /**
@@ -441,51 +446,52 @@ public final class LiveMessages {
      *
      * @return its priority, or {@link #NOT_UNACKED} if it is not here or was ready
      */
-    int putBack(long epoch, long index, boolean isRedelivered) {
-        long place = chunks.locate(epoch, index);
-        if (place == ChunkList.NOWHERE) {
+    int markReady(long epoch, long index, boolean isRedelivered) {
+        long location = chunks.locate(epoch, index);
+        if (location == ChunkList.NOT_FOUND) {
             return NOT_UNACKED;
         }
-        LiveChunk chunk = chunks.chunk(place);
-        int slot = ChunkList.slot(place);
+        LiveChunk chunk = chunks.chunk(location);
+        int slot = ChunkList.slot(location);
         if (chunk.isReady(slot)) {
             return NOT_UNACKED;
         }
-        chunk.lower(slot, LiveMessage.UNACKED);
+        chunk.clearFlag(slot, LiveMessage.UNACKED);
         if (isRedelivered) {
-            chunk.raise(slot, LiveMessage.REDELIVERED);
+            chunk.setFlag(slot, LiveMessage.REDELIVERED);
         }
-        chunk.ready++;
-        ready++;
+        chunk.readyCount++;
+        readyCount++;
         readyBytes += chunk.bodyBytes(slot);
         readyByPriority.add(chunk.priority(slot));
         return chunk.priority(slot);
     }
 
     boolean detach(MessageCursor cursor) {
-        return detach(chunks.at(cursor.chunk), cursor.slot);
+        return detach(chunks.get(cursor.chunk), cursor.slot);
     }
 
     /** Puts the content of a message into memory for its delivery. It is freed again after the delivery. */
     boolean attachForDelivery(MessageId id, Message message) {
-        long place = chunks.locate(id.epoch(), id.index());
-        if (place == ChunkList.NOWHERE || chunks.chunk(place).message(ChunkList.slot(place)) != null) {
+        long location = chunks.locate(id.epoch(), id.index());
+        if (location == ChunkList.NOT_FOUND || chunks.chunk(location).message(ChunkList.slot(location)) != null) {
             return false;
         }
-        chunks.chunk(place).raise(ChunkList.slot(place), LiveMessage.READ_BACK);
-        readBack++;
+        chunks.chunk(location).setFlag(ChunkList.slot(location), LiveMessage.READ_BACK);
+        readBackCount++;
         readBackBytes += message.memoryBytes();
         return attach(id, message);
     }
 
     /** Whether the body is in memory because of {@link #attachForDelivery}. */
     boolean isReadBack(MessageId id) {
-        long place = chunks.locate(id.epoch(), id.index());
-        return place != ChunkList.NOWHERE && chunks.chunk(place).has(ChunkList.slot(place), LiveMessage.READ_BACK);
+        long location = chunks.locate(id.epoch(), id.index());
+        return location != ChunkList.NOT_FOUND
+                && chunks.chunk(location).hasFlag(ChunkList.slot(location), LiveMessage.READ_BACK);
     }
 
     int readBackCount() {
-        return readBack;
+        return readBackCount;
     }
 
     /** The part of {@link #residentBytes} that was read for deliveries. */
@@ -494,16 +500,16 @@ public final class LiveMessages {
     }
 
     /** Makes all messages ready at the start of a leadership. */
-    void putAllBack() {
-        readBack = 0;
+    void markAllReady() {
+        readBackCount = 0;
         readBackBytes = 0;
         MessageCursor cursor = new MessageCursor();
         while (find(cursor)) {
-            LiveChunk chunk = chunks.at(cursor.chunk);
+            LiveChunk chunk = chunks.get(cursor.chunk);
             if (!chunk.isReady(cursor.slot)) {
-                putBack(cursor.epoch, cursor.index, false);
+                markReady(cursor.epoch, cursor.index, false);
             }
-            chunk.lower(cursor.slot, LiveMessage.READ_BACK);
+            chunk.clearFlag(cursor.slot, LiveMessage.READ_BACK);
             skip(cursor);
         }
     }

@@ -9,14 +9,14 @@ public final class LiveSnapshot {
     LiveSnapshot(ChunkList list) {
         chunks = new LiveChunk.ChunkSnapshot[list.end() - list.head()];
         for (int i = 0; i < chunks.length; i++) {
-            chunks[i] = list.at(list.head() + i).freeze();
+            chunks[i] = list.get(list.head() + i).snapshot();
         }
     }
 
     /** Gives all messages in id order. */
     public void forEach(Consumer<LiveMessage> visitor) {
-        for (LiveChunk.ChunkSnapshot each : chunks) {
-            each.forEach(visitor);
+        for (LiveChunk.ChunkSnapshot snapshot : chunks) {
+            snapshot.forEach(visitor);
         }
     }
 
@@ -25,10 +25,10 @@ public final class LiveSnapshot {
      * releases a file.
      */
     public long[] positionsIn(long from, long until) {
-        LongList found = new LongList();
-        for (LiveChunk.ChunkSnapshot each : chunks) {
-            each.addPositions(found, from, until);
+        LongList positions = new LongList();
+        for (LiveChunk.ChunkSnapshot snapshot : chunks) {
+            snapshot.addPositions(positions, from, until);
         }
-        return found.toArray();
+        return positions.toArray();
     }
 }

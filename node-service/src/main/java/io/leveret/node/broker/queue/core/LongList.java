@@ -14,8 +14,8 @@ final class LongList {
         values[size++] = value;
     }
 
-    long get(int at) {
-        return values[at];
+    long get(int index) {
+        return values[index];
     }
 
     int size() {

@@ -10,16 +10,16 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class MemoryBudget {
     /** Smaller queues are limited only when the budget is exceeded, because they could free little. */
-    static final long QUEUE_BYTES_MIN = 256 * 1024;
+    static final long MIN_QUEUE_BYTES = 256 * 1024;
 
-    private final long bytesMax;
+    private final long maxBytes;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicInteger largeReplicas = new AtomicInteger();
     private final AtomicInteger replicas = new AtomicInteger();
     private volatile boolean isExceeded;
 
-    public MemoryBudget(long bytesMax) {
-        this.bytesMax = bytesMax;
+    public MemoryBudget(long maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
     /** The bytes that all queues hold now. */
@@ -33,13 +33,13 @@ public final class MemoryBudget {
     }
 
     /** The bytes that one queue may hold now. */
-    public long queueBytesMax() {
-        if (bytes.get() <= bytesMax / 2) {
+    public long maxQueueBytes() {
+        if (bytes.get() <= maxBytes / 2) {
             return Long.MAX_VALUE;
         } else if (isExceeded) {
-            return bytesMax / 2 / Math.max(1, replicas.get());
+            return maxBytes / 2 / Math.max(1, replicas.get());
         }
-        return Math.max(QUEUE_BYTES_MIN, bytesMax / 2 / Math.max(1, largeReplicas.get()));
+        return Math.max(MIN_QUEUE_BYTES, maxBytes / 2 / Math.max(1, largeReplicas.get()));
     }
 
     /** Records that replicas were opened, or (if negative) closed. */
@@ -48,15 +48,15 @@ public final class MemoryBudget {
     }
 
     /** Reports that the bytes of one queue have changed. */
-    void changed(long before, long after) {
-        long total = bytes.addAndGet(after - before);
-        int change = (after > QUEUE_BYTES_MIN ? 1 : 0) - (before > QUEUE_BYTES_MIN ? 1 : 0);
-        if (change != 0) {
-            largeReplicas.addAndGet(change);
+    void updateUsage(long oldBytes, long newBytes) {
+        long total = bytes.addAndGet(newBytes - oldBytes);
+        int largeReplicaDelta = (newBytes > MIN_QUEUE_BYTES ? 1 : 0) - (oldBytes > MIN_QUEUE_BYTES ? 1 : 0);
+        if (largeReplicaDelta != 0) {
+            largeReplicas.addAndGet(largeReplicaDelta);
         }
         // If two threads race, the next change corrects the flag.
-        if (isExceeded ? total <= bytesMax - bytesMax / 4 : total > bytesMax) {
-            isExceeded = total > bytesMax;
+        if (isExceeded ? total <= maxBytes - maxBytes / 4 : total > maxBytes) {
+            isExceeded = total > maxBytes;
         }
     }
 }

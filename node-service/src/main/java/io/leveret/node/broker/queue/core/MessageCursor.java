@@ -8,27 +8,27 @@ import io.leveret.node.broker.message.MessageId;
  */
 final class MessageCursor {
     /** The cursor visits messages of all priorities. */
-    static final int ANY = -1;
+    static final int ANY_PRIORITY = -1;
 
     /** The priority whose first message {@link LiveMessages#findReady} finds. */
-    int priority = ANY;
+    int priority = ANY_PRIORITY;
 
     long epoch;
     long index;
     int chunk;
     int slot;
     /** The {@link ChunkList} structure for which chunk and slot are valid. */
-    int structure = -1;
+    int expectedModCount = -1;
 
     /** Moves to an id, which need not have a message. */
     void moveTo(long newEpoch, long newIndex) {
         epoch = newEpoch;
         index = newIndex;
-        structure = -1;
+        expectedModCount = -1;
     }
 
     /** Moves back to the id if the cursor is after it. */
-    void moveBackTo(long newEpoch, long newIndex) {
+    void rewindTo(long newEpoch, long newIndex) {
         if (newEpoch < epoch || (newEpoch == epoch && newIndex < index)) {
             moveTo(newEpoch, newIndex);
         }
@@ -40,7 +40,7 @@ final class MessageCursor {
         index = other.index;
         chunk = other.chunk;
         slot = other.slot;
-        structure = other.structure;
+        expectedModCount = other.expectedModCount;
     }
 
     boolean isBefore(MessageCursor other) {

@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageRemover {
     /** The most messages that one turn may expire or drop, so that other queues are served, too. */
-    private static final int TURN_MAX = 1024;
+    private static final int MAX_REMOVALS_PER_TURN = 1024;
 
     private final SerialExecutor executor;
     private final NodeClock clock;
-    private final ReadySet ready;
-    private final SettleBatch settled;
+    private final ReadySet readySet;
+    private final SettleBatch settleBatch;
     private final DeadLetterForwarder deadLetters;
-    private final Runnable planTurn;
+    private final Runnable scheduleTurn;
     /** The last message at the end of the previous turn. */
-    private final MessageCursor seen = new MessageCursor();
+    private final MessageCursor previousTurnEnd = new MessageCursor();
 
     private QueueSettings settings;
     private @Nullable Cancellable timer;
@@ -40,18 +40,18 @@ final class MessageRemover {
     MessageRemover(
             SerialExecutor executor,
             NodeClock clock,
-            ReadySet ready,
-            SettleBatch settled,
+            ReadySet readySet,
+            SettleBatch settleBatch,
             DeadLetterForwarder deadLetters,
             QueueSettings settings,
-            Runnable planTurn) {
+            Runnable scheduleTurn) {
         this.executor = executor;
         this.clock = clock;
-        this.ready = ready;
-        this.settled = settled;
+        this.readySet = readySet;
+        this.settleBatch = settleBatch;
         this.deadLetters = deadLetters;
         this.settings = settings;
-        this.planTurn = planTurn;
+        this.scheduleTurn = scheduleTurn;
     }
 
     void configure(QueueSettings newSettings) {
@@ -59,22 +59,23 @@ final class MessageRemover {
     }
 
     /** The time when a message expires that is published now. The shorter TTL of message and queue counts. */
-    long deadline(Message message) {
-        if (settings.isForDelays()) {
+    long computeDeadline(Message message) {
+        if (settings.isDelayQueue()) {
             // Its own TTL begins when it has reached its queue.
-            return after(DelayHeader.millis(MessageProperties.of(message).headers()));
+            return deadlineAfter(
+                    DelayHeader.millis(MessageProperties.of(message).headers()));
         }
         long ttl = settings.messageTtlMillis();
         if (hasProperty(message, Property.EXPIRATION)) {
             String text = MessageProperties.of(message).expiration();
             if (text != null) {
-                ttl = Math.min(ttl, millis(text));
+                ttl = Math.min(ttl, parseTtl(text));
             }
         }
-        return after(ttl);
+        return deadlineAfter(ttl);
     }
 
-    private long after(long millis) {
+    private long deadlineAfter(long millis) {
         if (millis == Long.MAX_VALUE) {
             return LiveMessage.NEVER;
         }
@@ -86,7 +87,7 @@ final class MessageRemover {
      * The TTL in this text, or no limit if it is invalid. The channel refuses an invalid expiration, so it can only
      * arrive in another way.
      */
-    private static long millis(String text) {
+    private static long parseTtl(String text) {
         try {
             long millis = Long.parseLong(text);
             return millis < 0 ? QueueSettings.UNLIMITED : millis;
@@ -96,12 +97,12 @@ final class MessageRemover {
     }
 
     int priority(Message message) {
-        if (settings.priorityMax() == 0 || !hasProperty(message, Property.PRIORITY)) {
+        if (settings.maxPriority() == 0 || !hasProperty(message, Property.PRIORITY)) {
             return 0;
         }
         return Math.max(
                 0,
-                Math.min(settings.priorityMax(), MessageProperties.of(message).priority()));
+                Math.min(settings.maxPriority(), MessageProperties.of(message).priority()));
     }
 
     /** Checks the flags first, because most messages lack these properties, and reading the properties costs more. */
@@ -112,12 +113,12 @@ final class MessageRemover {
     }
 
     /** Removes an unacked message, or sends it to the dead-letter exchange first. */
-    void leave(long epoch, long index, QueueEvent.Reason why) {
-        if (settings.isDeadLettering()) {
-            deadLetters.add(epoch, index, why);
+    void removeOrDeadLetter(long epoch, long index, QueueEvent.Reason reason) {
+        if (settings.hasDeadLetterExchange()) {
+            deadLetters.add(epoch, index, reason);
         } else {
-            settled.add(epoch, index, why);
-            deadLetters.dropped(why);
+            settleBatch.add(epoch, index, reason);
+            deadLetters.onDropped(reason);
         }
     }
 
@@ -128,39 +129,39 @@ final class MessageRemover {
      * @return whether there may be more than one turn removes
      */
     boolean expire(boolean isBeforeDelivery) {
-        if (settings.isForDelays()) {
-            return !deadLetters.isFull() && expireDue() == TURN_MAX;
+        if (settings.isDelayQueue()) {
+            return !deadLetters.isFull() && expireDue() == MAX_REMOVALS_PER_TURN;
         }
-        int left = TURN_MAX;
-        while (left > 0
+        int remaining = MAX_REMOVALS_PER_TURN;
+        while (remaining > 0
                 && !deadLetters.isFull()
-                && ready.hasFirst()
-                && ready.deadline() != LiveMessage.NEVER
-                && ready.deadline() <= clock.currentTimeMillis()
-                && !(isBeforeDelivery && seen.isBefore(ready.first()))) {
-            takeFirst(QueueEvent.Reason.EXPIRED);
-            left--;
+                && readySet.hasFirst()
+                && readySet.deadline() != LiveMessage.NEVER
+                && readySet.deadline() <= clock.currentTimeMillis()
+                && !(isBeforeDelivery && previousTurnEnd.isBefore(readySet.first()))) {
+            removeHead(QueueEvent.Reason.EXPIRED);
+            remaining--;
         }
-        return left == 0;
+        return remaining == 0;
     }
 
     private int expireDue() {
-        List<MessageId> due = ready.due().take(clock.currentTimeMillis(), TURN_MAX);
-        due.forEach(each -> leave(each.epoch(), each.index(), QueueEvent.Reason.EXPIRED));
+        List<MessageId> due = readySet.deadlineScanner().takeDue(clock.currentTimeMillis(), MAX_REMOVALS_PER_TURN);
+        due.forEach(id -> removeOrDeadLetter(id.epoch(), id.index(), QueueEvent.Reason.EXPIRED));
         return due.size();
     }
 
     /** Whether the first message has expired and waits for its dead-letter target. It must not be delivered. */
     boolean isHeadExpired() {
-        return ready.deadline() != LiveMessage.NEVER
-                && ready.deadline() <= clock.currentTimeMillis()
-                && !seen.isBefore(ready.first());
+        return readySet.deadline() != LiveMessage.NEVER
+                && readySet.deadline() <= clock.currentTimeMillis()
+                && !previousTurnEnd.isBefore(readySet.first());
     }
 
     /** Whether the first message expires or is dropped unless this turn delivers it. */
-    boolean isHeadLeaving() {
-        return ready.deadline() <= clock.currentTimeMillis()
-                || (mayDropHead() && !settings.allows(ready.count(), ready.bytes()));
+    boolean isHeadAboutToBeRemoved() {
+        return readySet.deadline() <= clock.currentTimeMillis()
+                || (mayDropHead() && !settings.allows(readySet.count(), readySet.bytes()));
     }
 
     /** With at-least-once dead-lettering, messages are dropped no faster than the targets accept them. */
@@ -175,29 +176,29 @@ final class MessageRemover {
      * @return whether there may be more than one turn removes
      */
     boolean dropHead() {
-        int left = TURN_MAX;
-        while (left > 0
+        int remaining = MAX_REMOVALS_PER_TURN;
+        while (remaining > 0
                 && settings.overflow() == QueueSettings.Overflow.DROP_HEAD
-                && !settings.allows(ready.count(), ready.bytes())
+                && !settings.allows(readySet.count(), readySet.bytes())
                 && !deadLetters.isFull()
-                && ready.hasFirst()) {
-            takeFirst(QueueEvent.Reason.OVERFLOW);
-            left--;
+                && readySet.hasFirst()) {
+            removeHead(QueueEvent.Reason.OVERFLOW);
+            remaining--;
         }
-        return left == 0;
+        return remaining == 0;
     }
 
-    private void takeFirst(QueueEvent.Reason why) {
-        long epoch = ready.first().epoch;
-        long index = ready.first().index;
-        ready.takeFirst();
-        leave(epoch, index, why);
+    private void removeHead(QueueEvent.Reason reason) {
+        long epoch = readySet.first().epoch;
+        long index = readySet.first().index;
+        readySet.takeFirst();
+        removeOrDeadLetter(epoch, index, reason);
     }
 
     /** Ends a turn. The arguments are the id of the newest message. */
     void endTurn(long lastEpoch, long lastIndex) {
-        seen.moveTo(lastEpoch, lastIndex);
-        deadLetters.send();
+        previousTurnEnd.moveTo(lastEpoch, lastIndex);
+        deadLetters.sendWaiting();
         long next = nextDeadline();
         if (next != LiveMessage.NEVER) {
             schedule(next);
@@ -205,30 +206,32 @@ final class MessageRemover {
     }
 
     private long nextDeadline() {
-        if (settings.isForDelays()) {
+        if (settings.isDelayQueue()) {
             // Otherwise the next dead letter that arrives starts a turn.
-            return deadLetters.isFull() ? LiveMessage.NEVER : ready.due().earliestDeadline();
+            return deadLetters.isFull()
+                    ? LiveMessage.NEVER
+                    : readySet.deadlineScanner().earliestDeadline();
         }
-        return ready.hasFirst() ? ready.deadline() : LiveMessage.NEVER;
+        return readySet.hasFirst() ? readySet.deadline() : LiveMessage.NEVER;
     }
 
     private void schedule(long atMillis) {
         if (timer != null && timerAtMillis <= atMillis) {
             return;
         }
-        stop();
+        cancelTimer();
         timerAtMillis = atMillis;
         long delay = Math.max(1, atMillis - clock.currentTimeMillis());
         timer = executor.schedule(
                 () -> {
                     timer = null;
-                    planTurn.run();
+                    scheduleTurn.run();
                 },
                 Math.min(delay, Long.MAX_VALUE / 2_000_000) * 1_000_000);
     }
 
     /** Stops the timer. */
-    void stop() {
+    void cancelTimer() {
         if (timer != null) {
             timer.cancel();
             timer = null;

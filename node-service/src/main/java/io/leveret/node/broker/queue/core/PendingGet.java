@@ -6,15 +6,15 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A basic.get that waits for its message.
  *
- * @param answer completes on the subscriber's executor, after the delivery
+ * @param result completes on the subscriber's executor, after the delivery
  */
-record PendingGet(SubscriptionState subscription, CompletableFuture<Long> answer) {
-    /** @param left messages left ready, or -1 when there was none */
-    void answer(long left) {
-        subscription.afterDeliveries(() -> answer.complete(left));
+record PendingGet(SubscriptionState subscription, CompletableFuture<Long> result) {
+    /** @param remaining messages left ready, or -1 when there was none */
+    void complete(long remaining) {
+        subscription.runAfterDeliveries(() -> result.complete(remaining));
     }
 
     void fail(String reason) {
-        subscription.afterDeliveries(() -> answer.completeExceptionally(new QueueUnavailableException(reason)));
+        subscription.runAfterDeliveries(() -> result.completeExceptionally(new QueueUnavailableException(reason)));
     }
 }

@@ -7,27 +7,27 @@ final class PriorityCounts {
     /** The counts of the priorities above 0. */
     private long[] counts = {};
 
-    private int top;
+    private int highestPriority;
 
     void add(int priority) {
         if (priority > 0) {
             counts = counts.length == 0 ? new long[PRIORITIES] : counts;
             counts[priority]++;
-            top = Math.max(top, priority);
+            highestPriority = Math.max(highestPriority, priority);
         }
     }
 
     void remove(int priority) {
         if (priority > 0) {
             counts[priority]--;
-            while (top > 0 && counts[top] == 0) {
-                top--;
+            while (highestPriority > 0 && counts[highestPriority] == 0) {
+                highestPriority--;
             }
         }
     }
 
     /** The highest priority with a message; 0 if there is none above 0. */
-    int top() {
-        return top;
+    int highestPriority() {
+        return highestPriority;
     }
 }

@@ -9,14 +9,18 @@ final class QueueCounters {
     long published;
     long delivered;
     long deliveredNoAck;
-    long got;
-    long gotNoAck;
+    long gets;
+    long getsNoAck;
     long acked;
     long redelivered;
 
     /** A delivery went out. */
-    QueueStatistics statistics(
-            QueueCounts counts, LiveMessages live, long deadLettering, long usedAtMillis, ConsumerRegistry consumers) {
+    QueueStatistics toStatistics(
+            QueueCounts counts,
+            LiveMessages live,
+            long pendingDeadLetters,
+            long lastUsedMillis,
+            ConsumerRegistry consumers) {
         return new QueueStatistics(
                 counts.ready(),
                 counts.unacked(),
@@ -25,27 +29,27 @@ final class QueueCounters {
                 live.residentCount(),
                 live.residentBytes(),
                 live.persistentCount(),
-                deadLettering,
+                pendingDeadLetters,
                 live.persistentBytes(),
                 published,
                 delivered,
                 deliveredNoAck,
-                got,
-                gotNoAck,
+                gets,
+                getsNoAck,
                 acked,
                 redelivered,
-                usedAtMillis,
+                lastUsedMillis,
                 live.headTimestamp(),
                 counts.ready() == 0 || consumers.scheduler().hasNext(),
                 consumers.statistics());
     }
 
-    void delivered(SubscriptionOptions options, boolean isRedelivered) {
+    void recordDelivery(SubscriptionOptions options, boolean isRedelivered) {
         if (options.isPassive()) {
             if (options.isNoAck()) {
-                gotNoAck++;
+                getsNoAck++;
             } else {
-                got++;
+                gets++;
             }
         } else if (options.isNoAck()) {
             deliveredNoAck++;

@@ -32,8 +32,8 @@ public sealed interface QueueEvent {
             implements QueueEvent {
 
         /** A message without deadline and priority. */
-        public Published(Message message, @Nullable PublishId origin, long floor, boolean isResent) {
-            this(message, origin, floor, isResent, 0, LiveMessage.NEVER);
+        public Published(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
+            this(message, publishId, floor, isResent, 0, LiveMessage.NEVER);
         }
     }
 

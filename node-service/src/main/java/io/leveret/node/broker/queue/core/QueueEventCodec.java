@@ -41,53 +41,53 @@ public final class QueueEventCodec {
     private static final int HAS_ORIGIN = 4;
     private static final int HAS_PRIORITY = 8;
     private static final int HAS_DEADLINE = 16;
-    private static final int FLAGS_KNOWN = 31;
+    private static final int KNOWN_FLAGS = 31;
 
     private static final Reason[] REASONS = Reason.values();
 
     private QueueEventCodec() {}
 
     /** Writes an event without the header and body of its message. */
-    public static void writeHead(RecordWriter head, QueueEvent event) {
+    public static void writePrefix(RecordWriter writer, QueueEvent event) {
         if (event instanceof Published published) {
-            putPublished(head, published);
+            putPublished(writer, published);
         } else if (event instanceof Settled settled) {
-            head.putByte(VERSION << 4 | SETTLED);
-            head.putByte(settled.why().ordinal());
-            putRuns(head, settled.ids());
+            writer.putByte(VERSION << 4 | SETTLED);
+            writer.putByte(settled.why().ordinal());
+            putRanges(writer, settled.ids());
         } else {
-            head.putByte(VERSION << 4 | PURGED);
-            putRuns(head, ((Purged) event).ids());
+            writer.putByte(VERSION << 4 | PURGED);
+            putRanges(writer, ((Purged) event).ids());
         }
     }
 
-    private static void putPublished(RecordWriter head, Published event) {
+    private static void putPublished(RecordWriter writer, Published event) {
         Message message = event.message();
-        PublishId origin = event.origin();
+        PublishId publishId = event.origin();
         int flags = (message.isPersistent() ? IS_PERSISTENT : 0)
                 | (event.isResent() ? IS_RESENT : 0)
-                | (origin != null ? HAS_ORIGIN : 0)
+                | (publishId != null ? HAS_ORIGIN : 0)
                 | (event.priority() != 0 ? HAS_PRIORITY : 0)
                 | (event.expiresAtMillis() != LiveMessage.NEVER ? HAS_DEADLINE : 0);
-        head.putByte(VERSION << 4 | PUBLISHED);
-        head.putByte(flags);
+        writer.putByte(VERSION << 4 | PUBLISHED);
+        writer.putByte(flags);
         if (event.priority() != 0) {
-            head.putByte(event.priority());
+            writer.putByte(event.priority());
         }
         if (event.expiresAtMillis() != LiveMessage.NEVER) {
-            head.putFixedLong(event.expiresAtMillis());
+            writer.putFixedLong(event.expiresAtMillis());
         }
-        if (origin != null) {
-            head.putVar(origin.node());
-            head.putVar(origin.boot());
-            head.putVar(origin.channel());
-            head.putVar(origin.number());
-            head.putVar(event.floor());
+        if (publishId != null) {
+            writer.putVarint(publishId.node());
+            writer.putVarint(publishId.boot());
+            writer.putVarint(publishId.channel());
+            writer.putVarint(publishId.number());
+            writer.putVarint(event.floor());
         }
-        head.putShortText(message.exchange());
-        head.putShortText(message.routingKey());
-        head.putVar(message.header().length);
-        head.putVar(message.body().length);
+        writer.putShortText(message.exchange());
+        writer.putShortText(message.routingKey());
+        writer.putVarint(message.header().length);
+        writer.putVarint(message.body().length);
     }
 
     /**
@@ -96,12 +96,12 @@ public final class QueueEventCodec {
      * @throws CodecException if the bytes are not a valid event
      */
     public static QueueEvent decode(RecordReader source) {
-        int first = source.getByte();
-        if (first >>> 4 != VERSION) {
-            throw CodecException.unknown("event of version", first >>> 4);
+        int versionAndType = source.getByte();
+        if (versionAndType >>> 4 != VERSION) {
+            throw CodecException.unknown("event of version", versionAndType >>> 4);
         }
         QueueEvent event;
-        switch (first & 15) {
+        switch (versionAndType & 15) {
             case PUBLISHED:
                 event = getPublished(source);
                 break;
@@ -110,13 +110,13 @@ public final class QueueEventCodec {
                 if (reason >= REASONS.length) {
                     throw CodecException.unknown("unknown reason", reason);
                 }
-                event = new Settled(getRuns(source), REASONS[reason]);
+                event = new Settled(getRanges(source), REASONS[reason]);
                 break;
             case PURGED:
-                event = new Purged(getRuns(source));
+                event = new Purged(getRanges(source));
                 break;
             default:
-                throw CodecException.unknown("event of type", first & 15);
+                throw CodecException.unknown("event of type", versionAndType & 15);
         }
         source.expectEnd();
         return event;
@@ -124,7 +124,7 @@ public final class QueueEventCodec {
 
     private static Published getPublished(RecordReader source) {
         int flags = source.getByte();
-        if ((flags & ~FLAGS_KNOWN) != 0) {
+        if ((flags & ~KNOWN_FLAGS) != 0) {
             throw CodecException.unknown("unknown flags", flags);
         }
         int priority = (flags & HAS_PRIORITY) != 0 ? source.getByte() : 0;
@@ -133,11 +133,11 @@ public final class QueueEventCodec {
 
             deadline = source.getFixedLong();
         }
-        PublishId origin = null;
+        PublishId publishId = null;
         long floor = 0;
         if ((flags & HAS_ORIGIN) != 0) {
-            origin = new PublishId(source.getInt(), source.getVar(), source.getVar(), source.getVar());
-            floor = source.getVar();
+            publishId = new PublishId(source.getInt(), source.getVarint(), source.getVarint(), source.getVarint());
+            floor = source.getVarint();
         }
         String exchange = source.getShortText();
         String routingKey = source.getShortText();
@@ -146,35 +146,36 @@ public final class QueueEventCodec {
         byte[] header = source.getRaw(headerLength);
         byte[] body = source.getRaw(bodyLength);
         Message message = new Message(exchange, routingKey, header, body, (flags & IS_PERSISTENT) != 0);
-        return new Published(message.withOrigin(origin), origin, floor, (flags & IS_RESENT) != 0, priority, deadline);
+        return new Published(
+                message.withOrigin(publishId), publishId, floor, (flags & IS_RESENT) != 0, priority, deadline);
     }
 
-    private static void putRuns(RecordWriter target, IdRangeSet ids) {
-        target.putVar(ids.runCount());
+    private static void putRanges(RecordWriter target, IdRangeSet ids) {
+        target.putVarint(ids.rangeCount());
         long epoch = 0;
-        for (int run = 0; run < ids.runCount(); run++) {
-            long difference = ids.epoch(run) - epoch;
-            target.putVar(difference << 1 ^ difference >> 63);
-            target.putVar(ids.firstIndex(run));
-            target.putVar(ids.lastIndex(run) - ids.firstIndex(run));
-            epoch = ids.epoch(run);
+        for (int range = 0; range < ids.rangeCount(); range++) {
+            long epochDelta = ids.epoch(range) - epoch;
+            target.putVarint(epochDelta << 1 ^ epochDelta >> 63);
+            target.putVarint(ids.firstIndex(range));
+            target.putVarint(ids.lastIndex(range) - ids.firstIndex(range));
+            epoch = ids.epoch(range);
         }
     }
 
-    private static IdRangeSet getRuns(RecordReader source) {
+    private static IdRangeSet getRanges(RecordReader source) {
         int count = source.getCount();
-        IdRangeSetBuilder runs = new IdRangeSetBuilder();
+        IdRangeSetBuilder builder = new IdRangeSetBuilder();
         long epoch = 0;
-        for (int run = 0; run < count; run++) {
-            long zigzag = source.getVar();
+        for (int range = 0; range < count; range++) {
+            long zigzag = source.getVarint();
             epoch += zigzag >>> 1 ^ -(zigzag & 1);
-            long first = source.getVar();
-            long more = source.getVar();
-            if (first < 0 || more < 0 || first + more < first) {
+            long first = source.getVarint();
+            long extraIds = source.getVarint();
+            if (first < 0 || extraIds < 0 || first + extraIds < first) {
                 throw new CodecException("a run that ends before it starts");
             }
-            runs.add(epoch, first, first + more);
+            builder.add(epoch, first, first + extraIds);
         }
-        return runs.build();
+        return builder.build();
     }
 }

@@ -18,45 +18,45 @@ final class QueueExpiry {
     /**
      * An expiry is reported again after this time, because it may not have been confirmed.
      */
-    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long NANOS_MAX = Long.MAX_VALUE / 4;
+    private static final long MAX_EXPIRES_NANOS = Long.MAX_VALUE / 4;
 
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final BooleanSupplier isUnused;
-    private final Runnable expired;
+    private final Runnable onExpired;
     private long expiresMillis = QueueSettings.UNLIMITED;
-    private long usedAtNanos;
+    private long lastUsedNanos;
     private boolean isStopped = true;
     private @Nullable Cancellable timer;
 
-    QueueExpiry(SerialExecutor executor, NodeClock clock, BooleanSupplier isUnused, Runnable expired) {
+    QueueExpiry(SerialExecutor executor, NodeClock clock, BooleanSupplier isUnused, Runnable onExpired) {
         this.executor = executor;
         this.clock = clock;
         this.isUnused = isUnused;
-        this.expired = expired;
+        this.onExpired = onExpired;
     }
 
     /** Starts the time again. This also works after {@link #stop}. */
     void start() {
         isStopped = false;
-        used();
+        recordUse();
     }
 
     /** Sets the time. A change starts it again. */
     void configure(long newMillis) {
         if (newMillis != expiresMillis) {
             expiresMillis = newMillis;
-            cancel();
-            used();
+            cancelTimer();
+            recordUse();
         }
     }
 
     /** The queue is used now, or was used until now. */
-    void used() {
+    void recordUse() {
         if (expiresMillis != QueueSettings.UNLIMITED && !isStopped) {
-            usedAtNanos = clock.nanoTime();
+            lastUsedNanos = clock.nanoTime();
             if (timer == null) {
                 schedule(expiresNanos());
             }
@@ -64,24 +64,24 @@ final class QueueExpiry {
     }
 
     private long expiresNanos() {
-        return expiresMillis > NANOS_MAX / 1_000_000 ? NANOS_MAX : expiresMillis * 1_000_000;
+        return expiresMillis > MAX_EXPIRES_NANOS / 1_000_000 ? MAX_EXPIRES_NANOS : expiresMillis * 1_000_000;
     }
 
     private void schedule(long delayNanos) {
-        timer = executor.schedule(this::look, delayNanos);
+        timer = executor.schedule(this::checkExpiry, delayNanos);
     }
 
-    private void look() {
+    private void checkExpiry() {
         timer = null;
         if (!isUnused.getAsBoolean()) {
             return;
         }
-        long left = usedAtNanos + expiresNanos() - clock.nanoTime();
-        if (left > 0) {
-            schedule(left);
+        long remainingNanos = lastUsedNanos + expiresNanos() - clock.nanoTime();
+        if (remainingNanos > 0) {
+            schedule(remainingNanos);
         } else {
-            schedule(AGAIN_NANOS);
-            expired.run();
+            schedule(REPEAT_NANOS);
+            onExpired.run();
         }
     }
 
@@ -91,23 +91,23 @@ final class QueueExpiry {
             return false;
         }
         long now = clock.nanoTime();
-        long idle = Math.min(idleNanos, now - usedAtNanos);
-        if (idle >= expiresNanos()) {
+        long minIdleNanos = Math.min(idleNanos, now - lastUsedNanos);
+        if (minIdleNanos >= expiresNanos()) {
             return true;
         }
-        usedAtNanos = now - idle;
-        cancel();
-        schedule(expiresNanos() - idle);
+        lastUsedNanos = now - minIdleNanos;
+        cancelTimer();
+        schedule(expiresNanos() - minIdleNanos);
         return false;
     }
 
     /** Nothing expires until {@link #start}. */
     void stop() {
         isStopped = true;
-        cancel();
+        cancelTimer();
     }
 
-    private void cancel() {
+    private void cancelTimer() {
         if (timer != null) {
             timer.cancel();
             timer = null;

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The leader handles publishes and settlements as they arrive. It delivers in turns, each at the end of the batch
- * that made deliveries possible. A turn has at most {@link #TURN_DELIVERIES_MAX} deliveries; the next one starts after
+ * that made deliveries possible. A turn has at most {@link #MAX_DELIVERIES_PER_TURN} deliveries; the next one starts after
  * other work of the executor. Messages are delivered in the order of their ids. A message stops the turn
  * while it waits for {@link ReadAhead}.
  *
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueLeader {
     /** The most deliveries of a turn, which then takes about a millisecond. Other queues and sockets follow. */
-    static final int TURN_DELIVERIES_MAX = 512;
+    static final int MAX_DELIVERIES_PER_TURN = 512;
 
     private static final String LEADER_CHANGED = "the queue's leader has changed";
 
@@ -49,38 +49,38 @@ public final class QueueLeader {
     private final NodeClock clock;
     private final LiveMessages live;
     private final QueueLog log;
-    private final QueueDeletionListener end;
-    private final ReadySet ready;
+    private final QueueDeletionListener deletionListener;
+    private final ReadySet readySet;
     private final ReadAhead readAhead;
-    private final SettleBatch settled;
-    private final DeadLetterForwarder deadLetters;
-    private final MessageRemover departures;
+    private final SettleBatch settleBatch;
+    private final DeadLetterForwarder deadLetterForwarder;
+    private final MessageRemover remover;
     private final QueueExpiry expiry;
     private final ConsumerRegistry consumers;
     private final QueueCounters counters = new QueueCounters();
-    private final ArrayDeque<PendingGet> gets = new ArrayDeque<>();
-    private final List<SubscriptionState> toSend = new ArrayList<>();
-    private final SubscriptionCallbacks settlements = new SubscriptionCallbacks();
-    private final DeliveryCounter returns;
-    private final Runnable turn = this::turn;
+    private final ArrayDeque<PendingGet> pendingGets = new ArrayDeque<>();
+    private final List<SubscriptionState> subscriptionsToFlush = new ArrayList<>();
+    private final SubscriptionCallbacks subscriptionCallbacks = new SubscriptionCallbacks();
+    private final DeliveryCounter deliveryCounter;
+    private final Runnable turnTask = this::runTurn;
     private QueueSettings settings;
-    private boolean isTurnPlanned;
+    private boolean isTurnScheduled;
     private boolean isInTurn;
-    private boolean isTurnWanted;
+    private boolean isTurnRequested;
     private boolean isPaused;
     private boolean isClosed;
     private MessageId lastPublished;
-    private long usedAtMillis;
+    private long lastUsedMillis;
     /** The publish that is refused unless the current turn makes room for it. */
-    private @Nullable Message incoming;
+    private @Nullable Message incomingMessage;
 
     /**
      * What a leader works with.
      *
      * @param executor the queue's owner
-     * @param inherited all ids up to here were in the queue before this leadership
-     * @param delivered which of them were delivered, so that the others are not redelivered; null: perhaps all
-     * @param end hears when the queue may be of no more use
+     * @param lastInheritedId all ids up to here were in the queue before this leadership
+     * @param deliveredIds which of them were delivered, so that the others are not redelivered; null: perhaps all
+     * @param deletionListener hears when the queue may be of no more use
      */
     public record Dependencies(
             SerialExecutor executor,
@@ -89,53 +89,54 @@ public final class QueueLeader {
             QueueLog log,
             BodyReader reader,
             DeliveryMemory memory,
-            DeadLetterSink deadLetters,
-            MessageId inherited,
-            @Nullable IdRangeSet delivered,
-            QueueDeletionListener end) {}
+            DeadLetterSink deadLetterSink,
+            MessageId lastInheritedId,
+            @Nullable IdRangeSet deliveredIds,
+            QueueDeletionListener deletionListener) {}
 
     public QueueLeader(Dependencies dependencies, QueueSettings settings) {
         executor = dependencies.executor();
         clock = dependencies.clock();
         live = dependencies.state().live();
-        returns = new DeliveryCounter(live);
+        deliveryCounter = new DeliveryCounter(live);
         log = dependencies.log();
-        end = dependencies.end();
-        ready = new ReadySet(live, dependencies.inherited(), dependencies.delivered());
-        readAhead = new ReadAhead(executor, live, dependencies.reader(), dependencies.memory(), this::planTurn);
-        settled = new SettleBatch(log);
-        deadLetters = new DeadLetterForwarder(
+        deletionListener = dependencies.deletionListener();
+        readySet = new ReadySet(live, dependencies.lastInheritedId(), dependencies.deliveredIds());
+        readAhead = new ReadAhead(executor, live, dependencies.reader(), dependencies.memory(), this::scheduleTurn);
+        settleBatch = new SettleBatch(log);
+        deadLetterForwarder = new DeadLetterForwarder(
                 executor,
                 live,
                 dependencies.reader(),
-                dependencies.deadLetters(),
+                dependencies.deadLetterSink(),
                 dependencies.memory().pool(),
-                settled,
-                this::planTurn);
-        departures = new MessageRemover(executor, clock, ready, settled, deadLetters, settings, this::planTurn);
-        lastPublished = dependencies.inherited();
+                settleBatch,
+                this::scheduleTurn);
+        remover = new MessageRemover(
+                executor, clock, readySet, settleBatch, deadLetterForwarder, settings, this::scheduleTurn);
+        lastPublished = dependencies.lastInheritedId();
         consumers = new ConsumerRegistry(settings.isSingleActive());
-        expiry = new QueueExpiry(executor, clock, () -> consumers.count() == 0, end::expired);
+        expiry = new QueueExpiry(executor, clock, () -> consumers.count() == 0, deletionListener::onExpired);
         expiry.configure(settings.expiresMillis());
         this.settings = settings;
-        usedAtMillis = clock.currentTimeMillis();
+        lastUsedMillis = clock.currentTimeMillis();
     }
 
     /** Begins the leadership. Inherited messages may expire or exceed a limit even if nobody publishes or consumes. */
     public void start() {
-        executor.assertInside();
+        executor.assertInExecutor();
         expiry.start();
-        planTurn();
+        scheduleTurn();
     }
 
     /** Policy or arguments changed. */
     public void configure(QueueSettings newSettings) {
-        executor.assertInside();
+        executor.assertInExecutor();
         settings = newSettings;
-        departures.configure(newSettings);
+        remover.configure(newSettings);
         expiry.configure(newSettings.expiresMillis());
         consumers.setSingleActive(newSettings.isSingleActive());
-        planTurn();
+        scheduleTurn();
     }
 
     /**
@@ -143,15 +144,15 @@ public final class QueueLeader {
      *
      * @return its id, or null when the queue is full and refuses it
      */
-    public @Nullable MessageId publish(Message message, @Nullable PublishId origin, long floor, boolean isResent) {
-        executor.assertInside();
-        if (!departures.mayDropHead() && !hasRoomFor(message)) {
-            if (settings.overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX && settings.isDeadLettering()) {
-                deadLetters.rejected(message);
+    public @Nullable MessageId publish(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
+        executor.assertInExecutor();
+        if (!remover.mayDropHead() && !tryMakeRoomFor(message)) {
+            if (settings.overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX && settings.hasDeadLetterExchange()) {
+                deadLetterForwarder.sendRefusedPublish(message);
             }
             return null;
         }
-        return append(message, origin, floor, isResent, departures.deadline(message));
+        return append(message, publishId, floor, isResent, remover.computeDeadline(message));
     }
 
     /**
@@ -161,66 +162,72 @@ public final class QueueLeader {
      * @param onEnd runs when that wait is over; it replaces the task of an earlier call
      */
     public boolean throttlePublishes(Runnable onEnd) {
-        return deadLetters.throttlePublishes(onEnd);
+        return deadLetterForwarder.throttlePublishes(onEnd);
     }
 
     /** Appends a message also to a full queue. It is marked as redelivered. */
-    public void restore(SavedMessage saved, PublishId origin) {
-        executor.assertInside();
+    public void restore(SavedMessage saved, PublishId publishId) {
+        executor.assertInExecutor();
         Long deadline = saved.expiresAtMillis();
-        Message message = saved.message().persistent().withOrigin(origin);
-        append(message, origin, origin.number(), true, deadline == null ? departures.deadline(message) : deadline);
+        Message message = saved.message().asPersistent().withOrigin(publishId);
+        append(
+                message,
+                publishId,
+                publishId.number(),
+                true,
+                deadline == null ? remover.computeDeadline(message) : deadline);
     }
 
-    private MessageId append(Message message, @Nullable PublishId origin, long floor, boolean isResent, long deadline) {
+    private MessageId append(
+            Message message, @Nullable PublishId publishId, long floor, boolean isResent, long deadline) {
         lastPublished = log.append(
-                new QueueEvent.Published(message, origin, floor, isResent, departures.priority(message), deadline));
+                new QueueEvent.Published(message, publishId, floor, isResent, remover.priority(message), deadline));
         counters.published++;
-        planTurn();
+        scheduleTurn();
         return lastPublished;
     }
 
-    private boolean hasRoomFor(Message message) {
+    private boolean tryMakeRoomFor(Message message) {
         if (fits(message)) {
             return true;
         }
         // Deliveries at the end of the batch may make room, so run them now.
-        incoming = message;
-        turn();
-        incoming = null;
+        incomingMessage = message;
+        runTurn();
+        incomingMessage = null;
         return fits(message);
     }
 
     private boolean fits(Message message) {
-        return settings.allows(ready.count() + 1, ready.bytes() + message.body().length);
+        return settings.allows(readySet.count() + 1, readySet.bytes() + message.body().length);
     }
 
     /** Replication put an older message into the state (merge-back): it is ready. */
-    public void merged(MessageId id) {
-        executor.assertInside();
-        ready.added(id);
-        planTurn();
+    public void onMerged(MessageId id) {
+        executor.assertInExecutor();
+        readySet.onMerged(id);
+        scheduleTurn();
     }
 
     /** Replication put a message of the active cluster into the state: it is ready. */
-    public void copied(MessageId id) {
+    public void onCopied(MessageId id) {
         // Only messages up to this id expire before their delivery.
         lastPublished = id.compareTo(lastPublished) > 0 ? id : lastPublished;
-        merged(id);
+        onMerged(id);
     }
 
     /** Whether dead letters are on their way that would be dropped if their targets refused them. */
     public boolean hasDeadLettersAtRisk() {
-        return !settings.isAtLeastOnce() && deadLetters.areInFlight();
+        return !settings.isAtLeastOnce() && deadLetterForwarder.hasInFlight();
     }
 
     /** Opens a subscription. @throws SubscriptionRefusedException when exclusive use forbids it */
     public LeaderSubscription subscribe(Subscriber subscriber, SubscriptionOptions options) {
-        executor.assertInside();
-        consumers.admit(options);
-        SubscriptionState subscription = new SubscriptionState(settlements, executor, subscriber, options);
+        executor.assertInExecutor();
+        consumers.checkExclusivity(options);
+        SubscriptionState subscription = new SubscriptionState(subscriptionCallbacks, executor, subscriber, options);
         consumers.add(subscription);
-        planTurn();
+        scheduleTurn();
         return subscription;
     }
 
@@ -229,52 +236,52 @@ public final class QueueLeader {
      *
      * @return messages left ready, or -1 when there was none
      */
-    public CompletionStage<Long> get(LeaderSubscription passive) {
-        executor.assertInside();
-        CompletableFuture<Long> answer = new CompletableFuture<>();
+    public CompletionStage<Long> get(LeaderSubscription subscription) {
+        executor.assertInExecutor();
+        CompletableFuture<Long> result = new CompletableFuture<>();
         if (isClosed) {
-            answer.completeExceptionally(new QueueUnavailableException(LEADER_CHANGED));
-            return answer;
+            result.completeExceptionally(new QueueUnavailableException(LEADER_CHANGED));
+            return result;
         }
-        expiry.used();
-        if (isTurnPlanned) {
-            turn(); // consumers that wait come first
+        expiry.recordUse();
+        if (isTurnScheduled) {
+            runTurn(); // consumers that wait come first
         }
-        gets.add(new PendingGet((SubscriptionState) passive, answer));
+        pendingGets.add(new PendingGet((SubscriptionState) subscription, result));
         if (!isPaused) {
             serveGets();
         }
-        planTurn();
-        return answer;
+        scheduleTurn();
+        return result;
     }
 
     private void serveGets() {
-        departures.expire(true);
+        remover.expire(true);
         for (PendingGet get = nextGet(); get != null; get = nextGet()) {
-            if (!get.subscription().isOpen() || !ready.hasFirst() || departures.isHeadExpired()) {
-                gets.remove(get);
-                get.answer(-1);
+            if (!get.subscription().isOpen() || !readySet.hasFirst() || remover.isHeadExpired()) {
+                pendingGets.remove(get);
+                get.complete(-1);
                 continue;
             }
             Message message = acquireFirst();
             if (message == null) {
                 return;
             }
-            gets.remove(get);
+            pendingGets.remove(get);
             deliverFirst(get.subscription(), message);
-            departures.expire(true);
-            get.answer(ready.count());
+            remover.expire(true);
+            get.complete(readySet.count());
         }
     }
 
     /** The oldest get that can be answered. One that would add a message to a full link waits, and the others pass it. */
     private @Nullable PendingGet nextGet() {
-        for (PendingGet each : gets) {
-            SubscriptionState subscription = each.subscription();
+        for (PendingGet get : pendingGets) {
+            SubscriptionState subscription = get.subscription();
             if (!subscription.isOpen()
-                    || ready.count() == 0
+                    || readySet.count() == 0
                     || subscription.subscriber().isWritable()) {
-                return each;
+                return get;
             }
         }
         return null;
@@ -282,72 +289,72 @@ public final class QueueLeader {
 
     // Turns: expiry, length limits and deliveries.
 
-    private void planTurn() {
+    private void scheduleTurn() {
         if (isInTurn) {
             // A subscriber may settle during its delivery. Then another turn is planned, so that this one ends.
-            isTurnWanted = true;
-        } else if (!isTurnPlanned && !isClosed) {
-            isTurnPlanned = true;
-            executor.atEndOfBatch(turn);
+            isTurnRequested = true;
+        } else if (!isTurnScheduled && !isClosed) {
+            isTurnScheduled = true;
+            executor.atEndOfBatch(turnTask);
         }
     }
 
-    private void turn() {
-        isTurnPlanned = false;
+    private void runTurn() {
+        isTurnScheduled = false;
         if (isClosed || isInTurn) {
             return;
         }
         isInTurn = true;
-        usedAtMillis = clock.currentTimeMillis();
-        isTurnWanted = false;
+        lastUsedMillis = clock.currentTimeMillis();
+        isTurnRequested = false;
         if (!isPaused) {
-            boolean isMoreToDo = departures.expire(true);
-            isMoreToDo |= deliver();
-            long waiting = ready.count();
-            isMoreToDo |= departures.expire(false);
+            boolean hasMoreWork = remover.expire(true);
+            hasMoreWork |= deliver();
+            long readyBeforeExpiry = readySet.count();
+            hasMoreWork |= remover.expire(false);
             // Deliveries stop at an expired message, and go on with those behind it.
-            isMoreToDo |= ready.count() < waiting && ready.hasFirst();
-            isMoreToDo |= departures.dropHead();
-            departures.endTurn(lastPublished.epoch(), lastPublished.index());
+            hasMoreWork |= readySet.count() < readyBeforeExpiry && readySet.hasFirst();
+            hasMoreWork |= remover.dropHead();
+            remover.endTurn(lastPublished.epoch(), lastPublished.index());
             // Subscribers may have asked for another turn during this one, so the flag is never cleared here.
-            if (isMoreToDo) {
-                isTurnWanted = true;
+            if (hasMoreWork) {
+                isTurnRequested = true;
             }
         }
-        settled.flush();
-        deadLetters.logged(settled.last());
-        for (int i = 0; i < toSend.size(); i++) {
-            toSend.get(i).send();
+        settleBatch.flush();
+        deadLetterForwarder.onLogged(settleBatch.lastEventId());
+        for (int i = 0; i < subscriptionsToFlush.size(); i++) {
+            subscriptionsToFlush.get(i).flush();
         }
-        toSend.clear();
-        readAhead.endTurn(!isTurnWanted);
+        subscriptionsToFlush.clear();
+        readAhead.endTurn(!isTurnRequested);
         isInTurn = false;
-        if (isTurnWanted && !isTurnPlanned) {
-            isTurnPlanned = true;
-            executor.execute(turn);
+        if (isTurnRequested && !isTurnScheduled) {
+            isTurnScheduled = true;
+            executor.execute(turnTask);
         }
     }
 
     /** Delivers ready messages to consumers in turns. Returns whether more could be delivered than one turn may. */
     private boolean deliver() {
-        if (!gets.isEmpty()) {
+        if (!pendingGets.isEmpty()) {
             serveGets();
         }
-        int delivered = 0;
-        while (delivered < TURN_DELIVERIES_MAX && deliverOne()) {
-            delivered++;
+        int deliveryCount = 0;
+        while (deliveryCount < MAX_DELIVERIES_PER_TURN && deliverOne()) {
+            deliveryCount++;
         }
-        if (delivered > 0 && ready.hasFirst()) {
-            readAhead.advance(ready.first());
+        if (deliveryCount > 0 && readySet.hasFirst()) {
+            readAhead.prefetch(readySet.first());
         }
-        return delivered == TURN_DELIVERIES_MAX;
+        return deliveryCount == MAX_DELIVERIES_PER_TURN;
     }
 
     private boolean deliverOne() {
         DeliveryScheduler scheduler = consumers.scheduler();
-        if (isClosed || !ready.hasFirst() || !scheduler.hasNext()) {
+        if (isClosed || !readySet.hasFirst() || !scheduler.hasNext()) {
             return false;
-        } else if (departures.isHeadExpired() || deadLetters.isOverfull()) {
+        } else if (remover.isHeadExpired() || deadLetterForwarder.shouldPauseDeliveries()) {
             return false;
         }
         Message message = acquireFirst();
@@ -365,31 +372,32 @@ public final class QueueLeader {
 
     /** The first ready message, or null while it waits for memory or for the disk. */
     private @Nullable Message acquireFirst() {
-        Message resident = ready.message();
-        return resident != null && (!ReadAhead.needsReservation(resident) || isHeadUrgent())
+        Message resident = readySet.message();
+        return resident != null && (!ReadAhead.needsReservation(resident) || mustDeliverHeadNow())
                 ? resident
-                : readAhead.acquire(ready.first());
+                : readAhead.acquire(readySet.first());
     }
 
     /** Whether waiting for memory would drop the first message, or refuse a publish. */
-    private boolean isHeadUrgent() {
-        return departures.isHeadLeaving() || (incoming != null && !fits(incoming));
+    private boolean mustDeliverHeadNow() {
+        return remover.isHeadAboutToBeRemoved() || (incomingMessage != null && !fits(incomingMessage));
     }
 
     private void deliverFirst(SubscriptionState subscription, Message message) {
-        boolean isRedelivered = ready.isRedelivered();
-        long epoch = ready.first().epoch;
-        long index = ready.first().index;
-        boolean wasRead = ready.takeFirst();
-        if (wasRead) {
+        boolean isRedelivered = readySet.isRedelivered();
+        long epoch = readySet.first().epoch;
+        long index = readySet.first().index;
+        boolean wasReadFromDisk = readySet.takeFirst();
+        if (wasReadFromDisk) {
             readAhead.onDelivered();
         }
-        counters.delivered(subscription.options(), isRedelivered);
+        counters.recordDelivery(subscription.options(), isRedelivered);
         if (subscription.options().isNoAck()) {
-            settled.add(epoch, index, QueueEvent.Reason.ACKED);
+            settleBatch.add(epoch, index, QueueEvent.Reason.ACKED);
         }
-        subscription.deliver(returns.counted(message, epoch, index), epoch, index, isRedelivered);
-        if ((wasRead || ReadAhead.needsReservation(message)) && subscription.addReserved(message.memoryBytes())) {
+        subscription.deliver(deliveryCounter.withDeliveryCount(message, epoch, index), epoch, index, isRedelivered);
+        if ((wasReadFromDisk || ReadAhead.needsReservation(message))
+                && subscription.addReserved(message.memoryBytes())) {
             readAhead.addInFlight(message.memoryBytes());
         }
     }
@@ -397,8 +405,8 @@ public final class QueueLeader {
     /** Handles the calls of subscriptions. */
     private final class SubscriptionCallbacks implements SubscriptionState.Owner {
         @Override
-        public void toSend(SubscriptionState subscription) {
-            toSend.add(subscription);
+        public void onBatchStarted(SubscriptionState subscription) {
+            subscriptionsToFlush.add(subscription);
         }
 
         @Override
@@ -407,81 +415,79 @@ public final class QueueLeader {
         }
 
         @Override
-        public void changed(SubscriptionState subscription) {
+        public void onCapacityChanged(SubscriptionState subscription) {
             if (subscription.isOpen() && !isClosed) {
                 consumers.scheduler().activate(subscription);
-                planTurn();
+                scheduleTurn();
             }
         }
 
         @Override
         public void settle(SubscriptionState subscription, long from, long to, Subscription.Settlement settlement) {
             UnsettledDeliveries deliveries = subscription.deliveries();
-            for (int place = deliveries.placeOf(from);
-                    place < deliveries.end() && deliveries.number(place) <= to;
-                    place++) {
-                if (deliveries.isUnsettled(place)) {
-                    settle(deliveries.epoch(place), deliveries.index(place), settlement);
-                    deliveries.settle(place);
+            for (int slot = deliveries.slotOf(from); slot < deliveries.end() && deliveries.number(slot) <= to; slot++) {
+                if (deliveries.isUnsettled(slot)) {
+                    settle(deliveries.epoch(slot), deliveries.index(slot), settlement);
+                    deliveries.settle(slot);
                 }
             }
-            deliveries.tidy();
+            deliveries.trim();
             afterSettlement(subscription);
         }
 
         private void afterSettlement(SubscriptionState subscription) {
-            if (!subscription.isOpen() && subscription.unsettled() == 0) {
+            if (!subscription.isOpen() && subscription.unsettledCount() == 0) {
                 consumers.remove(subscription);
             }
-            changed(subscription);
-            planTurn();
+            onCapacityChanged(subscription);
+            scheduleTurn();
         }
 
         private void settle(long epoch, long index, Subscription.Settlement settlement) {
             if (settlement == Subscription.Settlement.REQUEUE) {
-                if (settings.returnsMax() == QueueSettings.NOT_COUNTED
-                        || returns.add(epoch, index) <= settings.returnsMax()) {
-                    ready.putBack(epoch, index, true);
+                if (settings.deliveryLimit() == QueueSettings.NOT_COUNTED
+                        || deliveryCounter.increment(epoch, index) <= settings.deliveryLimit()) {
+                    readySet.requeue(epoch, index, true);
                     return;
                 }
-                departures.leave(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
+                remover.removeOrDeadLetter(epoch, index, QueueEvent.Reason.DELIVERY_LIMIT);
             } else if (settlement == Subscription.Settlement.ACK) {
                 counters.acked++;
-                settled.add(epoch, index, QueueEvent.Reason.ACKED);
+                settleBatch.add(epoch, index, QueueEvent.Reason.ACKED);
             } else {
-                departures.leave(epoch, index, QueueEvent.Reason.REJECTED);
+                remover.removeOrDeadLetter(epoch, index, QueueEvent.Reason.REJECTED);
             }
         }
 
         @Override
-        public void giveBack(SubscriptionState subscription, long number) {
+        public void returnUndelivered(SubscriptionState subscription, long number) {
             UnsettledDeliveries deliveries = subscription.deliveries();
-            int place = deliveries.placeOf(number);
-            if (place < deliveries.end() && deliveries.number(place) == number && deliveries.isUnsettled(place)) {
-                ready.putBack(deliveries.epoch(place), deliveries.index(place), false);
-                deliveries.settle(place);
-                deliveries.tidy();
+            int slot = deliveries.slotOf(number);
+            if (slot < deliveries.end() && deliveries.number(slot) == number && deliveries.isUnsettled(slot)) {
+                readySet.requeue(deliveries.epoch(slot), deliveries.index(slot), false);
+                deliveries.settle(slot);
+                deliveries.trim();
                 afterSettlement(subscription);
             }
         }
 
         @Override
-        public void cancelled(SubscriptionState subscription) {
+        public void onCancelled(SubscriptionState subscription) {
             boolean wasLast = consumers.cancel(subscription);
             afterSettlement(subscription);
             if (wasLast) {
-                expiry.used();
-                end.lastConsumerLeft();
+                expiry.recordUse();
+                deletionListener.onLastConsumerLeft();
             }
         }
     }
 
     // Operations on the whole queue.
 
-    /** Everything up to the point is committed, on disk too if it has to be. @param last the last event there is */
-    public void committed(MessageId point, MessageId last) {
-        executor.assertInside();
-        deadLetters.committed(point, last);
+    /** Everything up to the point is committed, on disk too if it has to be. @param logEnd the last event there is */
+    public void onCommitted(MessageId commitPoint, MessageId logEnd) {
+        executor.assertInExecutor();
+        deadLetterForwarder.onCommitted(commitPoint, logEnd);
     }
 
     /**
@@ -489,37 +495,37 @@ public final class QueueLeader {
      * When this returns, the log also has everything that subscriptions settled before.
      */
     public void settle(IdRangeSet ids) {
-        executor.assertInside();
-        settled.flush();
-        IdRangeSet held = live.held(ids);
-        if (!held.isEmpty()) {
-            log.append(new QueueEvent.Settled(held, QueueEvent.Reason.ACKED));
-            planTurn();
+        executor.assertInExecutor();
+        settleBatch.flush();
+        IdRangeSet presentIds = live.filterPresent(ids);
+        if (!presentIds.isEmpty()) {
+            log.append(new QueueEvent.Settled(presentIds, QueueEvent.Reason.ACKED));
+            scheduleTurn();
         }
     }
 
     /** The ids of all messages that are unacked, were delivered before, or may have been. */
-    public IdRangeSet delivered() {
-        executor.assertInside();
-        settled.flush();
-        return ready.delivered();
+    public IdRangeSet deliveredIds() {
+        executor.assertInExecutor();
+        settleBatch.flush();
+        return readySet.deliveredIds();
     }
 
     /** Removes all ready messages, and returns their number. */
     public long purge() {
-        executor.assertInside();
-        long count = ready.count();
+        executor.assertInExecutor();
+        long count = readySet.count();
         if (count > 0) {
-            log.append(new QueueEvent.Purged(ready.runs()));
+            log.append(new QueueEvent.Purged(readySet.ids()));
         }
         return count;
     }
 
     /** Counts for a declaration. Asking for them counts as use of the queue, so that it does not expire. */
     public QueueCounts counts() {
-        executor.assertInside();
-        expiry.used();
-        return countsNow();
+        executor.assertInExecutor();
+        expiry.recordUse();
+        return flushAndCount();
     }
 
     /**
@@ -529,73 +535,74 @@ public final class QueueLeader {
      * @return whether the queue has expired
      */
     public boolean confirmExpiry(long idleNanos) {
-        executor.assertInside();
+        executor.assertInExecutor();
         return expiry.confirm(idleNanos);
     }
 
-    private QueueCounts countsNow() {
+    private QueueCounts flushAndCount() {
         // This removes the no-ack deliveries of the batch from the counts.
-        settled.flush();
-        return new QueueCounts(ready.count(), live.count() - ready.count(), consumers.count());
+        settleBatch.flush();
+        return new QueueCounts(readySet.count(), live.count() - readySet.count(), consumers.count());
     }
 
     /** The number of ready messages. */
     public long readyCount() {
-        return ready.count();
+        return readySet.count();
     }
 
     /** The bytes of the ready bodies. */
     public long readyBytes() {
-        return ready.bytes();
+        return readySet.bytes();
     }
 
     /** See {@code QueueHandle.demand}. */
-    public QueueDemand demand(@Nullable Runnable whenConsumersLeave) {
-        executor.assertInside();
-        return consumers.demand(ready.count(), whenConsumersLeave);
+    public QueueDemand demand(@Nullable Runnable onConsumersGone) {
+        executor.assertInExecutor();
+        return consumers.demand(readySet.count(), onConsumersGone);
     }
 
     public QueueStatistics statistics() {
-        executor.assertInside();
-        QueueCounts counts = countsNow();
-        return counters.statistics(counts, live, deadLetters.count(), usedAtMillis, consumers);
+        executor.assertInExecutor();
+        QueueCounts counts = flushAndCount();
+        return counters.toStatistics(counts, live, deadLetterForwarder.count(), lastUsedMillis, consumers);
     }
 
     /** Stops deliveries until {@link #resume}, because another node may have become the leader. */
     public void pause() {
-        executor.assertInside();
+        executor.assertInExecutor();
         isPaused = true;
         expiry.stop();
     }
 
     public void resume() {
-        executor.assertInside();
+        executor.assertInExecutor();
         isPaused = false;
         expiry.start();
-        planTurn();
+        scheduleTurn();
     }
 
     /** The leadership ends. All deliveries are void. Origins move the subscribers to the next leader. */
     public void close() {
-        executor.assertInside();
+        executor.assertInExecutor();
         isClosed = true;
         readAhead.close();
-        deadLetters.close();
-        departures.stop();
+        deadLetterForwarder.close();
+        remover.cancelTimer();
         expiry.stop();
-        consumers.all().forEach(SubscriptionState::end);
-        gets.forEach(get -> get.fail(LEADER_CHANGED));
-        gets.clear();
-        live.putAllBack();
+        consumers.subscriptions().forEach(SubscriptionState::abort);
+        pendingGets.forEach(get -> get.fail(LEADER_CHANGED));
+        pendingGets.clear();
+        live.markAllReady();
     }
 
     /** Ends the leadership and all subscriptions, and tells the subscribers why. */
-    public void end(Subscriber.CancelReason reason) {
-        List<SubscriptionState> open =
-                consumers.all().stream().filter(SubscriptionState::isOpen).toList();
+    public void cancelAndClose(Subscriber.CancelReason reason) {
+        List<SubscriptionState> openSubscriptions = consumers.subscriptions().stream()
+                .filter(SubscriptionState::isOpen)
+                .toList();
         close();
-        for (SubscriptionState each : open) {
-            each.afterDeliveries(() -> each.subscriber().cancelled(reason));
+        for (SubscriptionState subscription : openSubscriptions) {
+            subscription.runAfterDeliveries(() -> subscription.subscriber().onCancelled(reason));
         }
     }
 }

@@ -18,15 +18,15 @@ public final class QueueState {
     /**
      * Applies an event. Settled and Purged ids that are not held are ignored.
      *
-     * @param removed gets each message that left, in id order
+     * @param onRemoved gets each message that left, in id order
      */
-    public void apply(QueueEvent event, MessageId id, Consumer<LiveMessage> removed) {
+    public void apply(QueueEvent event, MessageId id, Consumer<LiveMessage> onRemoved) {
         if (event instanceof QueueEvent.Published) {
             live.add(LiveMessage.of(id, (QueueEvent.Published) event));
         } else if (event instanceof QueueEvent.Settled) {
-            live.removeAll(((QueueEvent.Settled) event).ids(), removed);
+            live.removeAll(((QueueEvent.Settled) event).ids(), onRemoved);
         } else if (event instanceof QueueEvent.Purged) {
-            live.removeAll(((QueueEvent.Purged) event).ids(), removed);
+            live.removeAll(((QueueEvent.Purged) event).ids(), onRemoved);
         }
     }
 }

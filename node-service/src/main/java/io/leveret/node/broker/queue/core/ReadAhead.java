@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Provides the bodies of the next deliveries, and reserves {@link DeliveryMemory} for them: before it reads them from disk,
  * and before a resident one that is not small is delivered. The memory is released when the subscriber has the message.
  *
- * <p>There is one read at a time, of at most {@link #MESSAGES_MAX} messages and {@link #BYTES_MAX} bytes, or of one larger
+ * <p>There is one read at a time, of at most {@link #MAX_READ_MESSAGES} messages and {@link #MAX_READ_BYTES} bytes, or of one larger
  * message. The next read starts when half of the last one is delivered. Bodies that no consumer takes are evicted: after a
  * second, or sooner if another queue waits for the memory.
  *
@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadAhead {
     /** The most messages of one read. */
-    static final int MESSAGES_MAX = 256;
+    static final int MAX_READ_MESSAGES = 256;
 
-    static final long BYTES_MAX = 1 << 20;
+    static final long MAX_READ_BYTES = 1 << 20;
     /** The most messages in memory that are skipped at a time in search of others. */
-    private static final int SKIPPED_MAX = 1024;
+    private static final int MAX_SKIPPED_MESSAGES = 1024;
     /** The delay after a read that found no message, which should not happen. */
     private static final long RETRY_NANOS = 50_000_000;
 
@@ -36,10 +36,10 @@ final class ReadAhead {
     private final LiveMessages live;
     private final BodyReader reader;
     private final DeliveryMemory memory;
-    private final Runnable planTurn;
-    private final MessageCursor frontier = new MessageCursor();
+    private final Runnable scheduleTurn;
+    private final MessageCursor readCursor = new MessageCursor();
     /** The messages that were read. Some of them may have been delivered since. */
-    private final List<MessageId> loaded = new ArrayList<>();
+    private final List<MessageId> loadedIds = new ArrayList<>();
     /** The memory of the bodies that were read, and of {@link #inFlightBytes}, oldest first. */
     private final ArrayDeque<Reservation> reservations = new ArrayDeque<>(0);
 
@@ -47,25 +47,30 @@ final class ReadAhead {
     /** Reserved bytes on their way to subscribers on other executors. */
     private long inFlightBytes;
     /** The request for the memory of the next delivery, while it waits or has just been granted. */
-    private @Nullable Reservation request;
+    private @Nullable Reservation pendingReservation;
 
     private boolean isGranted;
     private boolean isReading;
     private boolean isClosed;
     /** Shrinks on eviction to what consumers took, and doubles with each read. */
-    private int messagesPerRead = MESSAGES_MAX;
+    private int messagesPerRead = MAX_READ_MESSAGES;
 
     private int deliveredSinceRead;
     private int idleChecks;
     private boolean isIdleCheckScheduled;
 
-    /** @param planTurn called when messages were read, or memory was granted */
-    ReadAhead(SerialExecutor executor, LiveMessages live, BodyReader reader, DeliveryMemory memory, Runnable planTurn) {
+    /** @param scheduleTurn called when messages were read, or memory was granted */
+    ReadAhead(
+            SerialExecutor executor,
+            LiveMessages live,
+            BodyReader reader,
+            DeliveryMemory memory,
+            Runnable scheduleTurn) {
         this.executor = executor;
         this.live = live;
         this.reader = reader;
         this.memory = memory;
-        this.planTurn = planTurn;
+        this.scheduleTurn = scheduleTurn;
     }
 
     /** Whether the delivery of a resident message needs a reservation. */
@@ -81,7 +86,7 @@ final class ReadAhead {
     Message acquire(MessageCursor head) {
         LiveChunk chunk = live.chunkAt(head);
         Message message = chunk.message(head.slot);
-        if (chunk.has(head.slot, LiveMessage.READ_BACK)) {
+        if (chunk.hasFlag(head.slot, LiveMessage.READ_BACK)) {
             return message;
         }
         Reservation reservation = message == null && isReading ? null : reserve(chunk.memoryBytes(head.slot));
@@ -89,7 +94,7 @@ final class ReadAhead {
             return null;
         }
         if (message == null) {
-            frontier.moveTo(head);
+            readCursor.moveTo(head);
             read(reservation);
         } else {
             addReservation(reservation, message.memoryBytes());
@@ -99,34 +104,34 @@ final class ReadAhead {
 
     private @Nullable Reservation reserve(long bytes) {
         releaseUnused();
-        if (request != null && !request.covers(bytes)) {
+        if (pendingReservation != null && !pendingReservation.covers(bytes)) {
             cancelRequest();
         }
-        if (request == null) {
-            Reservation[] made = new Reservation[1];
-            made[0] = memory.reserve(bytes, () -> executor.execute(() -> onGranted(made[0])));
-            request = made[0];
-            isGranted = !made[0].hadToWait();
+        if (pendingReservation == null) {
+            Reservation[] holder = new Reservation[1];
+            holder[0] = memory.reserve(bytes, () -> executor.execute(() -> onGranted(holder[0])));
+            pendingReservation = holder[0];
+            isGranted = !holder[0].hadToWait();
         }
-        Reservation granted = isGranted ? request : null;
+        Reservation granted = isGranted ? pendingReservation : null;
         if (granted != null) {
-            request = null;
+            pendingReservation = null;
             isGranted = false;
         }
         return granted;
     }
 
     private void onGranted(Reservation reservation) {
-        if (reservation == request) {
+        if (reservation == pendingReservation) {
             isGranted = true;
-            planTurn.run();
+            scheduleTurn.run();
         }
     }
 
     private void cancelRequest() {
-        if (request != null) {
-            request.release();
-            request = null;
+        if (pendingReservation != null) {
+            pendingReservation.release();
+            pendingReservation = null;
             isGranted = false;
         }
     }
@@ -136,19 +141,19 @@ final class ReadAhead {
      *
      * @param head the next message to deliver
      */
-    void advance(MessageCursor head) {
+    void prefetch(MessageCursor head) {
         if (isReading
-                || request != null
+                || pendingReservation != null
                 || live.residentCount() == live.count()
                 || live.readBackCount() > messagesPerRead / 2
-                || live.readBackBytes() > BYTES_MAX / 2) {
+                || live.readBackBytes() > MAX_READ_BYTES / 2) {
             return;
         }
-        if (frontier.isBefore(head)) {
-            frontier.moveTo(head);
+        if (readCursor.isBefore(head)) {
+            readCursor.moveTo(head);
         }
         if (findOnDisk()) {
-            Reservation reservation = memory.tryReserve(live.chunkAt(frontier).memoryBytes(frontier.slot));
+            Reservation reservation = memory.tryReserve(live.chunkAt(readCursor).memoryBytes(readCursor.slot));
             if (reservation != null) {
                 read(reservation);
             }
@@ -157,53 +162,54 @@ final class ReadAhead {
 
     /** Moves the frontier to the next ready message that is not in memory. */
     private boolean findOnDisk() {
-        for (int skipped = 0; skipped < SKIPPED_MAX && live.findReady(frontier); skipped++) {
-            if (live.chunkAt(frontier).message(frontier.slot) == null) {
+        for (int skipped = 0; skipped < MAX_SKIPPED_MESSAGES && live.findReady(readCursor); skipped++) {
+            if (live.chunkAt(readCursor).message(readCursor.slot) == null) {
                 return true;
             }
-            live.skip(frontier);
+            live.skip(readCursor);
         }
         return false;
     }
 
     /** Reads the message at the frontier, and as many further ones as the reservation can grow for. */
     private void read(Reservation reservation) {
-        reservation.tryGrow(BYTES_MAX);
+        reservation.tryGrow(MAX_READ_BYTES);
         List<BodyReader.Request> requests = new ArrayList<>();
         long bytes = 0;
         while (requests.size() < messagesPerRead && findOnDisk()) {
-            LiveChunk chunk = live.chunkAt(frontier);
-            int next = chunk.memoryBytes(frontier.slot);
-            if (!requests.isEmpty() && bytes + next > reservation.bytes()) {
+            LiveChunk chunk = live.chunkAt(readCursor);
+            int messageBytes = chunk.memoryBytes(readCursor.slot);
+            if (!requests.isEmpty() && bytes + messageBytes > reservation.bytes()) {
                 break;
             }
-            requests.add(new BodyReader.Request(frontier.id(), chunk.position(frontier.slot)));
-            bytes += next;
-            live.skip(frontier);
+            requests.add(new BodyReader.Request(readCursor.id(), chunk.position(readCursor.slot)));
+            bytes += messageBytes;
+            live.skip(readCursor);
         }
         reservation.setBytes(bytes);
-        messagesPerRead = Math.min(MESSAGES_MAX, 2 * messagesPerRead);
+        messagesPerRead = Math.min(MAX_READ_MESSAGES, 2 * messagesPerRead);
         isReading = true;
         reader.read(requests, messages -> onRead(requests, messages, reservation));
     }
 
     private void onRead(List<BodyReader.Request> requests, List<@Nullable Message> messages, Reservation reservation) {
-        executor.assertInside();
+        executor.assertInExecutor();
         if (isClosed) {
             reservation.release();
             return;
         }
-        loaded.removeIf(id -> !live.isReadBack(id));
+        loadedIds.removeIf(id -> !live.isReadBack(id));
         long bytes = 0;
         boolean isStuck = false;
         for (int i = 0; i < requests.size(); i++) {
             MessageId id = requests.get(i).id();
             Message message = messages.get(i);
             if (message == null) {
-                LiveMessage now = live.get(id);
-                isStuck |= now != null && now.position() == requests.get(i).position();
+                LiveMessage current = live.get(id);
+                isStuck |=
+                        current != null && current.position() == requests.get(i).position();
             } else if (live.attachForDelivery(id, message)) {
-                loaded.add(id);
+                loadedIds.add(id);
                 bytes += message.memoryBytes();
             }
         }
@@ -220,7 +226,7 @@ final class ReadAhead {
     private void endRead() {
         isReading = false;
         if (!isClosed) {
-            planTurn.run();
+            scheduleTurn.run();
         }
     }
 
@@ -285,8 +291,8 @@ final class ReadAhead {
     }
 
     private boolean isContended() {
-        for (Reservation each : reservations) {
-            if (each.isContended()) {
+        for (Reservation reservation : reservations) {
+            if (reservation.isContended()) {
                 return true;
             }
         }
@@ -295,24 +301,24 @@ final class ReadAhead {
 
     private void evict() {
         if (live.readBackCount() > 0) {
-            loaded.stream().filter(live::isReadBack).forEach(live::detach);
-            messagesPerRead = Math.max(1, Math.min(MESSAGES_MAX, deliveredSinceRead));
-            frontier.moveTo(0, 0);
+            loadedIds.stream().filter(live::isReadBack).forEach(live::detach);
+            messagesPerRead = Math.max(1, Math.min(MAX_READ_MESSAGES, deliveredSinceRead));
+            readCursor.moveTo(0, 0);
         }
-        loaded.clear();
+        loadedIds.clear();
     }
 
     private void releaseUnused() {
-        long unused = reservedBytes - live.readBackBytes() - inFlightBytes;
-        while (unused > 0 && !reservations.isEmpty()) {
+        long unusedBytes = reservedBytes - live.readBackBytes() - inFlightBytes;
+        while (unusedBytes > 0 && !reservations.isEmpty()) {
             Reservation oldest = reservations.element();
-            long bytes = Math.min(unused, oldest.bytes());
+            long bytes = Math.min(unusedBytes, oldest.bytes());
             if (bytes == oldest.bytes()) {
                 reservations.remove();
             }
             oldest.setBytes(oldest.bytes() - bytes);
             reservedBytes -= bytes;
-            unused -= bytes;
+            unusedBytes -= bytes;
         }
     }
 

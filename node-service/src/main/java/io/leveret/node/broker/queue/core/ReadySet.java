@@ -14,42 +14,42 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadySet {
     private final LiveMessages live;
-    private final MessageId inherited;
-    private final DeadlineScanner due;
-    private @Nullable MessageCursor[] byPriority = new MessageCursor[1];
+    private final MessageId lastInheritedId;
+    private final DeadlineScanner deadlineScanner;
+    private @Nullable MessageCursor[] cursorsByPriority = new MessageCursor[1];
     /** The cursor of the highest priority that has ready messages. */
     private MessageCursor first;
 
-    /** @param delivered the inherited messages that were delivered before; null if any of them may have been */
-    ReadySet(LiveMessages live, MessageId inherited, @Nullable IdRangeSet delivered) {
+    /** @param deliveredIds the inherited messages that were delivered before; null if any of them may have been */
+    ReadySet(LiveMessages live, MessageId lastInheritedId, @Nullable IdRangeSet deliveredIds) {
         this.live = live;
-        this.inherited = delivered == null ? inherited : MessageId.ZERO;
-        live.putAllBack();
-        if (delivered != null) {
-            live.markRedelivered(delivered);
+        this.lastInheritedId = deliveredIds == null ? lastInheritedId : MessageId.ZERO;
+        live.markAllReady();
+        if (deliveredIds != null) {
+            live.markRedelivered(deliveredIds);
         }
         first = cursor(0);
-        due = new DeadlineScanner(live);
+        deadlineScanner = new DeadlineScanner(live);
     }
 
     private MessageCursor cursor(int priority) {
-        if (priority >= byPriority.length) {
-            byPriority = Arrays.copyOf(byPriority, priority + 1);
+        if (priority >= cursorsByPriority.length) {
+            cursorsByPriority = Arrays.copyOf(cursorsByPriority, priority + 1);
         }
-        MessageCursor cursor = byPriority[priority];
+        MessageCursor cursor = cursorsByPriority[priority];
         if (cursor == null) {
             cursor = new MessageCursor();
             cursor.priority = priority;
-            byPriority[priority] = cursor;
+            cursorsByPriority[priority] = cursor;
         }
         return cursor;
     }
 
     /** Whether there is a ready message. The accessors below describe the first one. */
     boolean hasFirst() {
-        int top = live.topPriority();
-        if (first.priority != top) {
-            first = cursor(top);
+        int topPriority = live.topPriority();
+        if (first.priority != topPriority) {
+            first = cursor(topPriority);
         }
         return live.findReady(first);
     }
@@ -69,27 +69,27 @@ final class ReadySet {
     }
 
     boolean isRedelivered() {
-        return live.chunkAt(first).has(first.slot, LiveMessage.REDELIVERED) || isInherited(first);
+        return live.chunkAt(first).hasFlag(first.slot, LiveMessage.REDELIVERED) || isInherited(first);
     }
 
     private boolean isInherited(MessageCursor cursor) {
-        return cursor.epoch < inherited.epoch()
-                || (cursor.epoch == inherited.epoch() && cursor.index <= inherited.index());
+        return cursor.epoch < lastInheritedId.epoch()
+                || (cursor.epoch == lastInheritedId.epoch() && cursor.index <= lastInheritedId.index());
     }
 
     /** The ids of all messages that are unacked, or whose next delivery will be marked as redelivered. */
-    IdRangeSet delivered() {
-        IdRangeSetBuilder runs = new IdRangeSetBuilder();
+    IdRangeSet deliveredIds() {
+        IdRangeSetBuilder builder = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();
         while (live.find(cursor)) {
             LiveChunk chunk = live.chunkAt(cursor);
-            boolean isOut = !chunk.isReady(cursor.slot);
-            if (isOut || chunk.has(cursor.slot, LiveMessage.REDELIVERED) || isInherited(cursor)) {
-                runs.add(cursor.epoch, cursor.index);
+            boolean isUnacked = !chunk.isReady(cursor.slot);
+            if (isUnacked || chunk.hasFlag(cursor.slot, LiveMessage.REDELIVERED) || isInherited(cursor)) {
+                builder.add(cursor.epoch, cursor.index);
             }
             live.skip(cursor);
         }
-        return runs.build();
+        return builder.build();
     }
 
     /**
@@ -98,41 +98,41 @@ final class ReadySet {
      * @return whether its body was read from disk, and is freed again
      */
     boolean takeFirst() {
-        live.takeOut(first);
+        live.markUnacked(first);
         LiveChunk chunk = live.chunkAt(first);
-        if (!chunk.has(first.slot, LiveMessage.READ_BACK)) {
+        if (!chunk.hasFlag(first.slot, LiveMessage.READ_BACK)) {
             return false;
         }
         live.detach(first);
         return true;
     }
 
-    DeadlineScanner due() {
-        return due;
+    DeadlineScanner deadlineScanner() {
+        return deadlineScanner;
     }
 
     /** Makes an unacked message ready again. */
-    void putBack(long epoch, long index, boolean isRedelivered) {
-        int priority = live.putBack(epoch, index, isRedelivered);
+    void requeue(long epoch, long index, boolean isRedelivered) {
+        int priority = live.markReady(epoch, index, isRedelivered);
         if (priority != LiveMessages.NOT_UNACKED) {
-            cursor(priority).moveBackTo(epoch, index);
+            cursor(priority).rewindTo(epoch, index);
         }
     }
 
     /** An older message was merged in, which may be before the cursor. */
-    void added(MessageId id) {
-        cursor(live.priority(id)).moveBackTo(id.epoch(), id.index());
+    void onMerged(MessageId id) {
+        cursor(live.priority(id)).rewindTo(id.epoch(), id.index());
     }
 
     /** The ids of all ready messages. */
-    IdRangeSet runs() {
-        IdRangeSetBuilder runs = new IdRangeSetBuilder();
+    IdRangeSet ids() {
+        IdRangeSetBuilder builder = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();
         while (live.findReady(cursor)) {
-            runs.add(cursor.epoch, cursor.index);
+            builder.add(cursor.epoch, cursor.index);
             live.skip(cursor);
         }
-        return runs.build();
+        return builder.build();
     }
 
     long count() {

@@ -12,24 +12,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The last messages that came into a queue while somebody watches it. A queue with quick consumers is nearly always
- * empty, so its content alone would show nothing. Owned by the queue's executor. Bound: {@link #MESSAGES_MAX} messages,
- * with {@link #BODY_BYTES_MAX} of each body.
+ * empty, so its content alone would show nothing. Owned by the queue's executor. Bound: {@link #MAX_MESSAGES} messages,
+ * with {@link #MAX_BODY_BYTES} of each body.
  */
 public final class RecentMessages implements QueueLog {
     /** How many messages a tail has. */
-    public static final int MESSAGES_MAX = 50;
+    public static final int MAX_MESSAGES = 50;
 
-    private static final int BODY_BYTES_MAX = 4096;
+    private static final int MAX_BODY_BYTES = 4096;
 
     /** Longer than the slowest refresh of a page. */
-    private static final long WATCHED_NANOS = TimeUnit.SECONDS.toNanos(90);
+    private static final long WATCH_DURATION_NANOS = TimeUnit.SECONDS.toNanos(90);
 
     private final QueueLog log;
     private final SerialExecutor executor;
-    private final ArrayDeque<Arrival> last = new ArrayDeque<>(0);
+    private final ArrayDeque<Arrival> arrivals = new ArrayDeque<>(0);
 
     /** Ends the watch; null while nobody watches. */
-    private @Nullable Cancellable end;
+    private @Nullable Cancellable watchTimer;
 
     /** Stands between a leader and its log. */
     public RecentMessages(QueueLog log, SerialExecutor executor) {
@@ -41,23 +41,23 @@ public final class RecentMessages implements QueueLog {
      * A message with the beginning of its body.
      *
      * @param bodyBytes the length of the whole body
-     * @param beginning null if the message was not read
+     * @param preview null if the message was not read
      */
     public record Arrival(
-            MessageId id, int bodyBytes, @Nullable Message beginning) {
+            MessageId id, int bodyBytes, @Nullable Message preview) {
         /** Cuts the body if it is long. */
         public static Arrival of(MessageId id, Message message) {
             byte[] body = message.body();
             return new Arrival(
                     id,
                     body.length,
-                    body.length <= BODY_BYTES_MAX
+                    body.length <= MAX_BODY_BYTES
                             ? message
                             : new Message(
                                     message.exchange(),
                                     message.routingKey(),
                                     message.header(),
-                                    Arrays.copyOf(body, BODY_BYTES_MAX),
+                                    Arrays.copyOf(body, MAX_BODY_BYTES),
                                     message.isPersistent()));
         }
     }
@@ -65,26 +65,26 @@ public final class RecentMessages implements QueueLog {
     @Override
     public MessageId append(QueueEvent event) {
         MessageId id = log.append(event);
-        if (end != null && event instanceof QueueEvent.Published published) {
-            if (last.size() == MESSAGES_MAX) {
-                last.remove();
+        if (watchTimer != null && event instanceof QueueEvent.Published published) {
+            if (arrivals.size() == MAX_MESSAGES) {
+                arrivals.remove();
             }
-            last.add(Arrival.of(id, published.message()));
+            arrivals.add(Arrival.of(id, published.message()));
         }
         return id;
     }
 
     /** Begins or prolongs the watch, and returns what it has seen. */
     public List<Arrival> watch() {
-        if (end != null) {
-            end.cancel();
+        if (watchTimer != null) {
+            watchTimer.cancel();
         }
-        end = executor.schedule(this::forget, WATCHED_NANOS);
-        return List.copyOf(last);
+        watchTimer = executor.schedule(this::stopWatching, WATCH_DURATION_NANOS);
+        return List.copyOf(arrivals);
     }
 
-    private void forget() {
-        end = null;
-        last.clear();
+    private void stopWatching() {
+        watchTimer = null;
+        arrivals.clear();
     }
 }

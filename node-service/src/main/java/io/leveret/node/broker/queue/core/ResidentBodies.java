@@ -13,27 +13,27 @@ import java.util.function.LongPredicate;
  */
 public final class ResidentBodies {
     /** The most messages that one call looks at, which takes some tens of microseconds. */
-    private static final int LOOKED_AT_MAX = 4096;
+    private static final int MAX_SCANNED_MESSAGES = 4096;
     /** The number of calls to skip after a sweep that reached the end of the queue, unless much is added meanwhile. */
     private static final int CALLS_BETWEEN_SWEEPS = 64;
     /** A lazy queue keeps a few batches in memory, so that a fast consumer needs no disk. */
-    private static final long LAZY_BYTES_MAX = 128 * 1024;
+    private static final long MAX_LAZY_BYTES = 128 * 1024;
 
     /** Without a backlog, messages are settled before there are so many, which is cheaper than to free them. */
-    private static final long UNREAD_BYTES_MAX = 2 << 20;
+    private static final long MAX_MIRROR_BYTES = 2 << 20;
 
     private final LiveMessages live;
     private final MemoryBudget budget;
     private final LongPredicate isReadable;
-    private final MessageCursor sweep = new MessageCursor();
-    private final MessageCursor unplaced = new MessageCursor();
-    private long kept;
-    private boolean isKeeping = true;
-    private int callsToWait;
-    private long sweptBytes;
+    private final MessageCursor sweepCursor = new MessageCursor();
+    private final MessageCursor unjournalledCursor = new MessageCursor();
+    private long retainedBytes;
+    private boolean isRetaining = true;
+    private int callsToSkip;
+    private long bytesAfterSweep;
     private boolean isLazy;
-    private boolean isUnread;
-    private long reported;
+    private boolean isDurableMirror;
+    private long reportedBytes;
     private boolean isClosed;
 
     /** @param isReadable whether the journal has a position on disk */
@@ -58,26 +58,26 @@ public final class ResidentBodies {
      * Whether the replica uses more than its share. Then messages that are not in the journal should be written there,
      * too.
      */
-    public boolean isOver() {
-        return bytes() > bytesMax();
+    public boolean isOverLimit() {
+        return bytes() > maxBytes();
     }
 
     /**
      * Sets whether this is the mirror of a durable queue. It delivers nothing, so bodies that are on disk would only make work
      * for the garbage collector.
      */
-    public void setUnread(boolean isUnread) {
-        this.isUnread = isUnread;
+    public void setDurableMirror(boolean isDurableMirror) {
+        this.isDurableMirror = isDurableMirror;
     }
 
     /** Whether it holds more than the least share. */
     public boolean isLarge() {
-        return bytes() > LAZY_BYTES_MAX;
+        return bytes() > MAX_LAZY_BYTES;
     }
 
-    private long bytesMax() {
-        long allowed = budget.queueBytesMax();
-        return isLazy ? Math.min(allowed, LAZY_BYTES_MAX) : allowed;
+    private long maxBytes() {
+        long allowedBytes = budget.maxQueueBytes();
+        return isLazy ? Math.min(allowedBytes, MAX_LAZY_BYTES) : allowedBytes;
     }
 
     /**
@@ -85,38 +85,38 @@ public final class ResidentBodies {
      * are on disk.
      */
     public void trim() {
-        report();
-        boolean isAllJournalled = isUnread && live.persistentCount() == live.count();
-        long bytesMax = Math.min(bytesMax(), isAllJournalled ? UNREAD_BYTES_MAX : Long.MAX_VALUE);
+        reportUsage();
+        boolean isAllJournalled = isDurableMirror && live.persistentCount() == live.count();
+        long maxBytes = Math.min(maxBytes(), isAllJournalled ? MAX_MIRROR_BYTES : Long.MAX_VALUE);
         // An idle replica gets few calls, so then it neither skips one nor stops at the end of the queue.
         boolean mayRestart = budget.isExceeded();
-        callsToWait = mayRestart ? 0 : callsToWait;
-        int looks = LOOKED_AT_MAX;
-        while (bytes() > bytesMax && looks-- > 0) {
-            if (callsToWait > 0 && bytes() - sweptBytes < Math.max(MemoryBudget.QUEUE_BYTES_MIN, bytesMax / 2)) {
-                callsToWait--;
+        callsToSkip = mayRestart ? 0 : callsToSkip;
+        int stepsLeft = MAX_SCANNED_MESSAGES;
+        while (bytes() > maxBytes && stepsLeft-- > 0) {
+            if (callsToSkip > 0 && bytes() - bytesAfterSweep < Math.max(MemoryBudget.MIN_QUEUE_BYTES, maxBytes / 2)) {
+                callsToSkip--;
                 break;
             }
-            callsToWait = 0;
-            if (!live.find(sweep)) {
-                startAgain();
+            callsToSkip = 0;
+            if (!live.find(sweepCursor)) {
+                restartSweep();
                 if (!mayRestart) {
                     break;
                 }
                 mayRestart = false;
-                callsToWait = 0;
+                callsToSkip = 0;
                 continue;
             }
-            if (live.chunkAt(sweep).resident == 0) {
-                live.skipChunk(sweep);
+            if (live.chunkAt(sweepCursor).residentCount == 0) {
+                live.skipChunk(sweepCursor);
                 continue;
             }
-            if (!letGo(bytesMax)) {
+            if (!tryEvict(maxBytes)) {
                 break;
             }
-            live.skip(sweep);
+            live.skip(sweepCursor);
         }
-        report();
+        reportUsage();
     }
 
     /**
@@ -124,17 +124,17 @@ public final class ResidentBodies {
      *
      * @return false if the sweep must wait until the record is on disk
      */
-    private boolean letGo(long bytesMax) {
-        LiveChunk chunk = live.chunkAt(sweep);
-        int slot = sweep.slot;
+    private boolean tryEvict(long maxBytes) {
+        LiveChunk chunk = live.chunkAt(sweepCursor);
+        int slot = sweepCursor.slot;
         var message = chunk.message(slot);
-        if (message == null || chunk.has(slot, LiveMessage.READ_BACK)) {
+        if (message == null || chunk.hasFlag(slot, LiveMessage.READ_BACK)) {
             return true;
         }
-        if (isKeeping) {
-            kept += message.memoryBytes();
-            isKeeping = kept <= bytesMax / 2;
-            if (isKeeping) {
+        if (isRetaining) {
+            retainedBytes += message.memoryBytes();
+            isRetaining = retainedBytes <= maxBytes / 2;
+            if (isRetaining) {
                 return true;
             }
         }
@@ -145,44 +145,44 @@ public final class ResidentBodies {
         if (!isReadable.test(position)) {
             return false;
         }
-        live.detach(sweep);
+        live.detach(sweepCursor);
         return true;
     }
 
-    private void startAgain() {
-        sweep.moveTo(0, 0);
-        kept = 0;
-        isKeeping = true;
-        callsToWait = CALLS_BETWEEN_SWEEPS;
-        sweptBytes = bytes();
+    private void restartSweep() {
+        sweepCursor.moveTo(0, 0);
+        retainedBytes = 0;
+        isRetaining = true;
+        callsToSkip = CALLS_BETWEEN_SWEEPS;
+        bytesAfterSweep = bytes();
     }
 
     /**
      * Returns the next messages in memory that are not in the journal, so that they can be written there. Each is
      * returned once, until the end of the queue is reached.
      */
-    public List<LiveMessage> unplaced(long bytesMax) {
+    public List<LiveMessage> nextUnjournalled(long maxBytes) {
         List<LiveMessage> found = new ArrayList<>();
         long bytes = 0;
-        for (int looks = LOOKED_AT_MAX; looks > 0 && bytes < bytesMax; looks--) {
-            if (!live.find(unplaced)) {
-                unplaced.moveTo(0, 0);
+        for (int stepsLeft = MAX_SCANNED_MESSAGES; stepsLeft > 0 && bytes < maxBytes; stepsLeft--) {
+            if (!live.find(unjournalledCursor)) {
+                unjournalledCursor.moveTo(0, 0);
                 break;
             }
-            LiveChunk chunk = live.chunkAt(unplaced);
-            if (chunk.resident == 0) {
-                live.skipChunk(unplaced);
+            LiveChunk chunk = live.chunkAt(unjournalledCursor);
+            if (chunk.residentCount == 0) {
+                live.skipChunk(unjournalledCursor);
                 continue;
             }
-            var message = chunk.message(unplaced.slot);
-            if (message != null && chunk.position(unplaced.slot) == LiveMessage.NO_POSITION) {
-                found.add(chunk.entry(unplaced.slot));
+            var message = chunk.message(unjournalledCursor.slot);
+            if (message != null && chunk.position(unjournalledCursor.slot) == LiveMessage.NO_POSITION) {
+                found.add(chunk.entry(unjournalledCursor.slot));
                 bytes += message.memoryBytes();
             }
-            live.skip(unplaced);
+            live.skip(unjournalledCursor);
         }
         // The last sweep could not free these, so they count as added since.
-        sweptBytes -= bytes;
+        bytesAfterSweep -= bytes;
         return found;
     }
 
@@ -190,15 +190,15 @@ public final class ResidentBodies {
     public void close() {
         budget.addReplicas(isClosed ? 0 : -1);
         isClosed = true;
-        budget.changed(reported, 0);
-        reported = 0;
+        budget.updateUsage(reportedBytes, 0);
+        reportedBytes = 0;
     }
 
-    private void report() {
-        long now = bytes();
-        if (now != reported) {
-            budget.changed(reported, now);
-            reported = now;
+    private void reportUsage() {
+        long currentBytes = bytes();
+        if (currentBytes != reportedBytes) {
+            budget.updateUsage(reportedBytes, currentBytes);
+            reportedBytes = currentBytes;
         }
     }
 }

@@ -5,45 +5,45 @@ import io.leveret.node.broker.message.MessageId;
 import java.util.Arrays;
 
 /**
- * Collects the ids that are settled during one batch, and appends one event for each reason. At {@link #RUNS_MAX} runs
+ * Collects the ids that are settled during one batch, and appends one event for each reason. At {@link #MAX_RANGES} runs
  * the event is appended early.
  */
 final class SettleBatch {
-    private static final int RUNS_MAX = 4096;
+    private static final int MAX_RANGES = 4096;
     private static final QueueEvent.Reason[] REASONS = QueueEvent.Reason.values();
 
     private final QueueLog log;
-    private final IdRangeSetBuilder[] byReason = new IdRangeSetBuilder[REASONS.length];
-    private MessageId last = MessageId.ZERO;
+    private final IdRangeSetBuilder[] idsByReason = new IdRangeSetBuilder[REASONS.length];
+    private MessageId lastEventId = MessageId.ZERO;
 
     SettleBatch(QueueLog log) {
         this.log = log;
-        Arrays.setAll(byReason, reason -> new IdRangeSetBuilder());
+        Arrays.setAll(idsByReason, ordinal -> new IdRangeSetBuilder());
     }
 
-    void add(long epoch, long index, QueueEvent.Reason why) {
-        IdRangeSetBuilder runs = byReason[why.ordinal()];
-        runs.add(epoch, index);
-        if (runs.runCount() >= RUNS_MAX) {
-            append(why);
+    void add(long epoch, long index, QueueEvent.Reason reason) {
+        IdRangeSetBuilder builder = idsByReason[reason.ordinal()];
+        builder.add(epoch, index);
+        if (builder.rangeCount() >= MAX_RANGES) {
+            append(reason);
         }
     }
 
     /** Appends the events of all ids collected so far. */
     void flush() {
-        for (QueueEvent.Reason why : REASONS) {
-            if (!byReason[why.ordinal()].isEmpty()) {
-                append(why);
+        for (QueueEvent.Reason reason : REASONS) {
+            if (!idsByReason[reason.ordinal()].isEmpty()) {
+                append(reason);
             }
         }
     }
 
-    private void append(QueueEvent.Reason why) {
-        last = log.append(new QueueEvent.Settled(byReason[why.ordinal()].build(), why));
+    private void append(QueueEvent.Reason reason) {
+        lastEventId = log.append(new QueueEvent.Settled(idsByReason[reason.ordinal()].build(), reason));
     }
 
     /** The last event that was appended here. Everything that was settled before it is in the log. */
-    MessageId last() {
-        return last;
+    MessageId lastEventId() {
+        return lastEventId;
     }
 }

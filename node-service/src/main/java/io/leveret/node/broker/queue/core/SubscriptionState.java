@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *   └──────────────────────────── close ─────────────────────────────┘
  * </pre>
  *
- * Bounds: unsettled ≤ prefetch (if not 0); on the way to another executor ≤ {@link #IN_FLIGHT_MAX} messages and about
- * {@link #IN_FLIGHT_BYTES_MAX} bytes, so that a slow loop or link is not flooded. On the queue's own executor the
+ * Bounds: unsettled ≤ prefetch (if not 0); on the way to another executor ≤ {@link #MAX_IN_FLIGHT} messages and about
+ * {@link #MAX_IN_FLIGHT_BYTES} bytes, so that a slow loop or link is not flooded. On the queue's own executor the
  * subscriber's isWritable is the bound. Owned by the queue's executor.
  */
 final class SubscriptionState implements LeaderSubscription {
@@ -27,28 +27,28 @@ final class SubscriptionState implements LeaderSubscription {
      * So many messages may arrive while a report returns through a busy event loop. With a smaller window a fast
      * publisher would starve the consumers.
      */
-    static final int IN_FLIGHT_MAX = 8192;
+    static final int MAX_IN_FLIGHT = 8192;
     /** The most bytes in flight: a few socket buffers. */
-    static final long IN_FLIGHT_BYTES_MAX = 2 << 20;
+    static final long MAX_IN_FLIGHT_BYTES = 2 << 20;
 
     private final Owner owner;
     private final SerialExecutor queueExecutor;
     private final Subscriber subscriber;
     private final SubscriptionOptions options;
-    private final boolean isNear;
+    private final boolean isSameLoop;
     private final int priority;
     private final UnsettledDeliveries unsettled = new UnsettledDeliveries();
 
     /** Set by the scheduler. */
     boolean isInRotation;
     /** Set by the leader. False while another consumer is the single active one. */
-    boolean isChosen = true;
+    boolean isActive = true;
 
     private boolean isOpen = true;
     private boolean isClosed;
     private boolean isPaused;
-    private boolean isIdentified;
-    private int limit;
+    private boolean sendsMessageIds;
+    private int maxUnsettled;
     private long lastNumber;
     private int inFlight;
     private long inFlightBytes;
@@ -57,22 +57,22 @@ final class SubscriptionState implements LeaderSubscription {
     /** The queue to which the subscription belongs. All calls run on the queue's executor. */
     interface Owner {
         /** The subscription has started a batch. The queue sends it at the end of its turn. */
-        void toSend(SubscriptionState subscription);
+        void onBatchStarted(SubscriptionState subscription);
 
         /** The subscriber has received deliveries for which so many bytes were reserved. */
         void onHandedOver(long reservedBytes);
 
         /** The subscription may be able to take more deliveries. */
-        void changed(SubscriptionState subscription);
+        void onCapacityChanged(SubscriptionState subscription);
 
         /** Settles those of the deliveries from..to that are still unsettled. */
         void settle(SubscriptionState subscription, long from, long to, Settlement settlement);
 
         /** The delivery never reached the client. Its message becomes ready again, without the redelivered flag. */
-        void giveBack(SubscriptionState subscription, long number);
+        void returnUndelivered(SubscriptionState subscription, long number);
 
         /** The subscription gets no more deliveries. */
-        void cancelled(SubscriptionState subscription);
+        void onCancelled(SubscriptionState subscription);
     }
 
     SubscriptionState(Owner owner, SerialExecutor queueExecutor, Subscriber subscriber, SubscriptionOptions options) {
@@ -80,10 +80,10 @@ final class SubscriptionState implements LeaderSubscription {
         this.queueExecutor = queueExecutor;
         this.subscriber = subscriber;
         this.options = options;
-        isNear = subscriber.executor().loop() == queueExecutor.loop();
-        isIdentified = subscriber.wantsIds() && !options.isNoAck();
-        Object asked = options.arguments().get("x-priority");
-        priority = asked instanceof Number ? ((Number) asked).intValue() : 0;
+        isSameLoop = subscriber.executor().loop() == queueExecutor.loop();
+        sendsMessageIds = subscriber.needsMessageIds() && !options.isNoAck();
+        Object requestedPriority = options.arguments().get("x-priority");
+        priority = requestedPriority instanceof Number ? ((Number) requestedPriority).intValue() : 0;
     }
 
     Subscriber subscriber() {
@@ -107,20 +107,20 @@ final class SubscriptionState implements LeaderSubscription {
         return isOpen;
     }
 
-    int unsettled() {
+    int unsettledCount() {
         return unsettled.count();
     }
 
     /** Whether the subscriber can take a delivery now. */
     boolean canTake() {
         return isOpen
-                && isChosen
+                && isActive
                 && !isPaused
                 && !options.isPassive()
                 && (options.prefetch() == 0 || options.isNoAck() || unsettled.count() < options.prefetch())
-                && (limit == 0 || unsettled.count() < limit)
-                && inFlight < IN_FLIGHT_MAX
-                && inFlightBytes < IN_FLIGHT_BYTES_MAX
+                && (maxUnsettled == 0 || unsettled.count() < maxUnsettled)
+                && inFlight < MAX_IN_FLIGHT
+                && inFlightBytes < MAX_IN_FLIGHT_BYTES
                 && subscriber.isWritable();
     }
 
@@ -130,23 +130,23 @@ final class SubscriptionState implements LeaderSubscription {
         if (!options.isNoAck()) {
             unsettled.add(lastNumber, epoch, index);
         }
-        if (isNear) {
-            if (isIdentified) {
-                subscriber.identified(lastNumber, epoch, index);
+        if (isSameLoop) {
+            if (sendsMessageIds) {
+                subscriber.onMessageId(lastNumber, epoch, index);
             }
             subscriber.deliver(lastNumber, message, isRedelivered);
             return;
         }
-        DeliveryBatch filling = batch;
-        if (filling == null) {
-            filling = new DeliveryBatch(subscriber, queueExecutor, this::arrived);
-            batch = filling;
-            owner.toSend(this);
+        DeliveryBatch currentBatch = batch;
+        if (currentBatch == null) {
+            currentBatch = new DeliveryBatch(subscriber, queueExecutor, this::onBatchDelivered);
+            batch = currentBatch;
+            owner.onBatchStarted(this);
         }
-        if (isIdentified) {
-            filling.identify(epoch, index);
+        if (sendsMessageIds) {
+            currentBatch.setNextId(epoch, index);
         }
-        filling.add(lastNumber, message, isRedelivered);
+        currentBatch.add(lastNumber, message, isRedelivered);
         inFlight++;
         inFlightBytes += message.memoryBytes();
     }
@@ -161,64 +161,64 @@ final class SubscriptionState implements LeaderSubscription {
     }
 
     /** Sends the batch on its way. */
-    void send() {
-        DeliveryBatch full = batch;
-        if (full != null) {
+    void flush() {
+        DeliveryBatch pendingBatch = batch;
+        if (pendingBatch != null) {
             batch = null;
-            queueExecutor.handOver(subscriber.executor(), full);
+            queueExecutor.handOver(subscriber.executor(), pendingBatch);
         }
     }
 
     /** The subscriber has a batch. */
-    private void arrived(DeliveryBatch arrived) {
-        inFlight -= arrived.count();
-        inFlightBytes -= arrived.bytes();
-        owner.onHandedOver(arrived.reservedBytes);
-        owner.changed(this);
+    private void onBatchDelivered(DeliveryBatch deliveredBatch) {
+        inFlight -= deliveredBatch.count();
+        inFlightBytes -= deliveredBatch.bytes();
+        owner.onHandedOver(deliveredBatch.reservedBytes);
+        owner.onCapacityChanged(this);
     }
 
     /** Runs a task on the subscriber's executor, after all deliveries so far. */
-    void afterDeliveries(Runnable task) {
-        if (isNear) {
+    void runAfterDeliveries(Runnable task) {
+        if (isSameLoop) {
             task.run();
         } else {
-            send();
+            flush();
             queueExecutor.handOver(subscriber.executor(), task);
         }
     }
 
     @Override
     public void settle(long from, long to, Settlement settlement) {
-        queueExecutor.assertInside();
+        queueExecutor.assertInExecutor();
         if (!isClosed) {
             owner.settle(this, from, to, settlement);
         }
     }
 
     @Override
-    public void giveBack(long number) {
-        queueExecutor.assertInside();
+    public void returnUndelivered(long number) {
+        queueExecutor.assertInExecutor();
         if (!isClosed) {
-            owner.giveBack(this, number);
+            owner.returnUndelivered(this, number);
         }
     }
 
     @Override
-    public CompletionStage<Void> identify() {
-        queueExecutor.assertInside();
-        if (!isIdentified && !options.isNoAck()) {
-            isIdentified = true;
-            LongList told = new LongList();
-            for (int place = unsettled.placeOf(1); place < unsettled.end(); place++) {
-                if (unsettled.isUnsettled(place)) {
-                    told.add(unsettled.number(place));
-                    told.add(unsettled.epoch(place));
-                    told.add(unsettled.index(place));
+    public CompletionStage<Void> requestMessageIds() {
+        queueExecutor.assertInExecutor();
+        if (!sendsMessageIds && !options.isNoAck()) {
+            sendsMessageIds = true;
+            LongList idTriples = new LongList();
+            for (int slot = unsettled.slotOf(1); slot < unsettled.end(); slot++) {
+                if (unsettled.isUnsettled(slot)) {
+                    idTriples.add(unsettled.number(slot));
+                    idTriples.add(unsettled.epoch(slot));
+                    idTriples.add(unsettled.index(slot));
                 }
             }
-            afterDeliveries(() -> {
-                for (int at = 0; at < told.size(); at += 3) {
-                    subscriber.identified(told.get(at), told.get(at + 1), told.get(at + 2));
+            runAfterDeliveries(() -> {
+                for (int offset = 0; offset < idTriples.size(); offset += 3) {
+                    subscriber.onMessageId(idTriples.get(offset), idTriples.get(offset + 1), idTriples.get(offset + 2));
                 }
             });
         }
@@ -226,45 +226,45 @@ final class SubscriptionState implements LeaderSubscription {
     }
 
     @Override
-    public int identified(long from, long to, IdRangeSetBuilder ids) {
-        queueExecutor.assertInside();
-        return unsettled.ids(from, to, ids);
+    public int collectMessageIds(long from, long to, IdRangeSetBuilder ids) {
+        queueExecutor.assertInExecutor();
+        return unsettled.collectIds(from, to, ids);
     }
 
     @Override
-    public void limit(int unsettledMax) {
-        queueExecutor.assertInside();
-        limit = unsettledMax;
-        owner.changed(this);
+    public void setMaxUnsettled(int newLimit) {
+        queueExecutor.assertInExecutor();
+        maxUnsettled = newLimit;
+        owner.onCapacityChanged(this);
     }
 
     @Override
     public void pause() {
-        queueExecutor.assertInside();
+        queueExecutor.assertInExecutor();
         isPaused = true;
     }
 
     @Override
     public void resume() {
-        queueExecutor.assertInside();
+        queueExecutor.assertInExecutor();
         isPaused = false;
-        owner.changed(this);
+        owner.onCapacityChanged(this);
     }
 
     @Override
     public void cancel() {
-        queueExecutor.assertInside();
+        queueExecutor.assertInExecutor();
         if (isOpen) {
             isOpen = false;
-            owner.cancelled(this);
+            owner.onCancelled(this);
         }
     }
 
     @Override
-    public void cancel(long seen) {
+    public void cancel(long lastReceived) {
         cancel();
-        for (long number = seen + 1; number <= lastNumber && unsettled.count() > 0; number++) {
-            giveBack(number);
+        for (long number = lastReceived + 1; number <= lastNumber && unsettled.count() > 0; number++) {
+            returnUndelivered(number);
         }
     }
 
@@ -278,7 +278,7 @@ final class SubscriptionState implements LeaderSubscription {
     }
 
     /** The leadership or the queue ends. Nothing is requeued, and the subscriber hears nothing. */
-    void end() {
+    void abort() {
         isOpen = false;
         isClosed = true;
     }

@@ -9,14 +9,14 @@ import java.util.Arrays;
  * removed, so that the arrays never exceed twice the unsettled deliveries.
  */
 public final class UnsettledDeliveries {
-    private static final int START = 8;
-    private static final int KEPT_WHEN_EMPTY_MAX = 1024;
+    private static final int INITIAL_CAPACITY = 8;
+    private static final int MAX_RETAINED_CAPACITY = 1024;
     /** Indexes of ids start at 1, so 0 marks a settled entry. */
     private static final long SETTLED = 0;
 
-    private long[] numbers = new long[START];
-    private long[] epochs = new long[START];
-    private long[] indexes = new long[START];
+    private long[] numbers = new long[INITIAL_CAPACITY];
+    private long[] epochs = new long[INITIAL_CAPACITY];
+    private long[] indexes = new long[INITIAL_CAPACITY];
     private int head;
     private int end;
     private int count;
@@ -28,7 +28,7 @@ public final class UnsettledDeliveries {
     /** Adds a delivery; its number is higher than all before. */
     public void add(long number, long epoch, long index) {
         if (end == numbers.length) {
-            makeRoom();
+            compactOrGrow();
         }
         numbers[end] = number;
         epochs[end] = epoch;
@@ -38,7 +38,7 @@ public final class UnsettledDeliveries {
     }
 
     /** The place of the first entry with this number or a higher one, settled or not; {@link #end()} without one. */
-    int placeOf(long number) {
+    int slotOf(long number) {
         if (head == end || number <= numbers[head]) {
             return head;
         }
@@ -64,35 +64,35 @@ public final class UnsettledDeliveries {
         return end;
     }
 
-    long number(int place) {
-        return numbers[place];
+    long number(int slot) {
+        return numbers[slot];
     }
 
-    boolean isUnsettled(int place) {
-        return indexes[place] != SETTLED;
+    boolean isUnsettled(int slot) {
+        return indexes[slot] != SETTLED;
     }
 
-    long epoch(int place) {
-        return epochs[place];
+    long epoch(int slot) {
+        return epochs[slot];
     }
 
-    long index(int place) {
-        return indexes[place];
+    long index(int slot) {
+        return indexes[slot];
     }
 
-    /** Marks an entry settled; places stay what they are until {@link #tidy}. */
-    void settle(int place) {
-        indexes[place] = SETTLED;
+    /** Marks an entry settled; places stay what they are until {@link #trim}. */
+    void settle(int slot) {
+        indexes[slot] = SETTLED;
         count--;
     }
 
     /** Frees the settled entries at the front. Ends a series of {@link #settle}. */
-    void tidy() {
+    void trim() {
         if (count == 0) {
             head = 0;
             end = 0;
-            if (numbers.length > KEPT_WHEN_EMPTY_MAX) {
-                resize(START);
+            if (numbers.length > MAX_RETAINED_CAPACITY) {
+                resize(INITIAL_CAPACITY);
             }
             return;
         }
@@ -101,19 +101,19 @@ public final class UnsettledDeliveries {
         }
     }
 
-    private void makeRoom() {
-        int kept = 0;
-        for (int place = head; place < end; place++) {
-            if (indexes[place] != SETTLED) {
-                numbers[kept] = numbers[place];
-                epochs[kept] = epochs[place];
-                indexes[kept] = indexes[place];
-                kept++;
+    private void compactOrGrow() {
+        int writeSlot = 0;
+        for (int slot = head; slot < end; slot++) {
+            if (indexes[slot] != SETTLED) {
+                numbers[writeSlot] = numbers[slot];
+                epochs[writeSlot] = epochs[slot];
+                indexes[writeSlot] = indexes[slot];
+                writeSlot++;
             }
         }
         head = 0;
-        end = kept;
-        if (kept > numbers.length / 2) {
+        end = writeSlot;
+        if (writeSlot > numbers.length / 2) {
             resize(2 * numbers.length);
         }
     }
@@ -125,25 +125,25 @@ public final class UnsettledDeliveries {
     }
 
     /** Adds the ids of the unsettled entries from..to. @return how many */
-    public int ids(long from, long to, IdRangeSetBuilder into) {
-        int found = 0;
-        for (int place = placeOf(from); place < end && numbers[place] <= to; place++) {
-            if (indexes[place] != SETTLED) {
-                into.add(epochs[place], indexes[place]);
-                found++;
+    public int collectIds(long from, long to, IdRangeSetBuilder builder) {
+        int idCount = 0;
+        for (int slot = slotOf(from); slot < end && numbers[slot] <= to; slot++) {
+            if (indexes[slot] != SETTLED) {
+                builder.add(epochs[slot], indexes[slot]);
+                idCount++;
             }
         }
-        return found;
+        return idCount;
     }
 
     /** Removes the entries from..to. */
     public void settle(long from, long to) {
-        for (int place = placeOf(from); place < end && numbers[place] <= to; place++) {
-            if (indexes[place] != SETTLED) {
-                settle(place);
+        for (int slot = slotOf(from); slot < end && numbers[slot] <= to; slot++) {
+            if (indexes[slot] != SETTLED) {
+                settle(slot);
             }
         }
-        tidy();
+        trim();
     }
 
     /** Entries for which there is room, settled ones included: what bounds the memory. */

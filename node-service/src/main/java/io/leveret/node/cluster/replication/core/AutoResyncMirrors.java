@@ -11,35 +11,36 @@ import org.jspecify.annotations.Nullable;
  */
 final class AutoResyncMirrors {
 
-    private @Nullable ReplicaSet last;
+    private @Nullable ReplicaSet lastPlacement;
     private List<Integer> nodes = List.of();
 
-    void placement(ReplicaSet next) {
-        ReplicaSet before = last;
-        if (before != null && before.version() > next.version()) {
+    void update(ReplicaSet newPlacement) {
+        ReplicaSet oldPlacement = lastPlacement;
+        if (oldPlacement != null && oldPlacement.version() > newPlacement.version()) {
             return;
         }
-        List<Integer> found = new ArrayList<>();
-        for (ReplicaSet.Replica now : next.replicas()) {
-            ReplicaSet.Replica was = before == null ? null : before.replica(now.node());
-            if (was != null
-                    && was.boot() == now.boot()
-                    && was.generation() == now.generation()
-                    && !now.isInSync()
-                    && (has(now.node()) || (was.isInSync() && now.isLive() && !now.isAbandoned()))) {
-                found.add(now.node());
+        List<Integer> newNodes = new ArrayList<>();
+        for (ReplicaSet.Replica current : newPlacement.replicas()) {
+            ReplicaSet.Replica previous = oldPlacement == null ? null : oldPlacement.replica(current.node());
+            if (previous != null
+                    && previous.boot() == current.boot()
+                    && previous.generation() == current.generation()
+                    && !current.isInSync()
+                    && (contains(current.node())
+                            || (previous.isInSync() && current.isLive() && !current.isAbandoned()))) {
+                newNodes.add(current.node());
             }
         }
-        nodes = List.copyOf(found);
-        last = next;
+        nodes = List.copyOf(newNodes);
+        lastPlacement = newPlacement;
     }
 
-    boolean has(int node) {
+    boolean contains(int node) {
         return nodes.contains(node);
     }
 
     /** An operator has cancelled the synchronisation. */
-    void forget() {
+    void clear() {
         nodes = List.of();
     }
 }

@@ -14,56 +14,56 @@ final class AwaitedJoins {
     private final InSyncSet inSync;
 
     /** The placement at the last {@link #update}. */
-    private ReplicaSet previous;
+    private ReplicaSet previousPlacement;
     /** The awaited nodes; null while enough replicas are in sync. */
-    private @Nullable List<Integer> awaited;
+    private @Nullable List<Integer> awaitedNodes;
 
-    private @Nullable Long sinceNanos;
+    private @Nullable Long waitStartNanos;
 
     AwaitedJoins(InSyncSet inSync) {
         this.inSync = inSync;
-        this.previous = inSync.placement();
+        this.previousPlacement = inSync.placement();
     }
 
     /** Must be called whenever the placement or the number of needed replicas changes. */
-    void update(int needed) {
+    void update(int requiredInSync) {
         ReplicaSet placement = inSync.placement();
-        if (placement.inSyncCount() >= needed) {
-            awaited = null;
-            sinceNanos = null;
-        } else if (awaited == null) {
-            awaited = placement.replicas().stream()
-                    .filter(each -> !each.isInSync() && !previous.isInSync(each.node()))
+        if (placement.inSyncCount() >= requiredInSync) {
+            awaitedNodes = null;
+            waitStartNanos = null;
+        } else if (awaitedNodes == null) {
+            awaitedNodes = placement.replicas().stream()
+                    .filter(replica -> !replica.isInSync() && !previousPlacement.isInSync(replica.node()))
                     .map(ReplicaSet.Replica::node)
                     .toList();
         }
-        previous = placement;
+        previousPlacement = placement;
     }
 
     void tick(long nowNanos, long deadlineNanos) {
-        if (awaited == null) {
+        if (awaitedNodes == null) {
             return;
         }
-        if (sinceNanos == null) {
-            sinceNanos = nowNanos;
-        } else if (nowNanos - sinceNanos >= deadlineNanos) {
-            awaited = List.of();
+        if (waitStartNanos == null) {
+            waitStartNanos = nowNanos;
+        } else if (nowNanos - waitStartNanos >= deadlineNanos) {
+            awaitedNodes = List.of();
         }
     }
 
     /** Whether the awaited mirrors can still bring the in-sync set to this size. */
-    boolean canReach(int needed) {
-        return awaited != null
+    boolean canReach(int requiredInSync) {
+        return awaitedNodes != null
                 && inSync.placement().inSyncCount()
-                                + awaited.stream().filter(this::mayJoin).count()
-                        >= needed;
+                                + awaitedNodes.stream().filter(this::mayJoin).count()
+                        >= requiredInSync;
     }
 
     private boolean mayJoin(int node) {
         ReplicaSet.Replica replica = inSync.placement().replica(node);
         MirrorSession session = inSync.session(node);
         boolean needsManualSync =
-                session != null && session.isCompared && !session.missing.isEmpty() && !session.isSynchronising;
+                session != null && session.isCompared && !session.missingIds.isEmpty() && !session.isSynchronising;
         return replica != null && replica.isLive() && !replica.isInSync() && !replica.isAbandoned() && !needsManualSync;
     }
 }

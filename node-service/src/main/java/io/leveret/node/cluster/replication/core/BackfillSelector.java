@@ -13,41 +13,42 @@ public final class BackfillSelector {
     private BackfillSelector() {}
 
     /** The oldest live messages among the ids, within both limits. A single message may exceed the bytes. */
-    public static List<LiveMessage> next(LiveMessages live, IdRangeSet missing, long messagesMax, long bytesMax) {
-        List<LiveMessage> wanted = new ArrayList<>();
+    public static List<LiveMessage> selectBatch(
+            LiveMessages live, IdRangeSet missingIds, long maxMessages, long maxBytes) {
+        List<LiveMessage> selected = new ArrayList<>();
         long bytes = 0;
         MessageId after = MessageId.ZERO;
-        while (wanted.size() < messagesMax && bytes < bytesMax) {
-            LiveMessage next = first(live, missing, after);
+        while (selected.size() < maxMessages && bytes < maxBytes) {
+            LiveMessage next = firstAfter(live, missingIds, after);
             if (next == null) {
                 break;
             }
             bytes += next.bytes();
-            if (bytes > bytesMax && !wanted.isEmpty()) {
+            if (bytes > maxBytes && !selected.isEmpty()) {
                 break;
             }
             after = next.id();
-            wanted.add(next);
+            selected.add(next);
         }
-        return wanted;
+        return selected;
     }
 
     /**
      * The first live message among the ids after this one; null if there is none. A settled message is passed over. For a
      * mirror it counts as missing until the settle is committed, because a new leader may undo it.
      */
-    public static @Nullable LiveMessage first(LiveMessages live, IdRangeSet missing, MessageId after) {
-        MessageId from = after;
+    public static @Nullable LiveMessage firstAfter(LiveMessages live, IdRangeSet missingIds, MessageId after) {
+        MessageId cursor = after;
         while (true) {
-            MessageId candidate = missing.firstAfter(from);
+            MessageId candidate = missingIds.firstAfter(cursor);
             if (candidate == null) {
                 return null;
             }
-            LiveMessage held = live.next(new MessageId(candidate.epoch(), candidate.index() - 1));
-            if (held == null || missing.contains(held.id())) {
-                return held;
+            LiveMessage message = live.next(new MessageId(candidate.epoch(), candidate.index() - 1));
+            if (message == null || missingIds.contains(message.id())) {
+                return message;
             }
-            from = held.id();
+            cursor = message.id();
         }
     }
 }

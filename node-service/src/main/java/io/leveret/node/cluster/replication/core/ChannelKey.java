@@ -4,7 +4,7 @@ import io.leveret.node.broker.message.PublishId;
 
 /** A publishing channel, as it appears in the origins of its messages. */
 public record ChannelKey(int node, long boot, long channel) {
-    static ChannelKey of(PublishId origin) {
-        return new ChannelKey(origin.node(), origin.boot(), origin.channel());
+    static ChannelKey of(PublishId publishId) {
+        return new ChannelKey(publishId.node(), publishId.boot(), publishId.channel());
     }
 }

@@ -15,11 +15,11 @@ import java.util.Map;
  * queue's executor. Bound: one entry for each source that exists.
  */
 final class DeadLetterSources {
-    private static final MessageId ALL = new MessageId(Long.MAX_VALUE, 0);
+    private static final MessageId MAX_ID = new MessageId(Long.MAX_VALUE, 0);
 
     private final LeaderLog log;
     private final LeaderOutput output;
-    private final Map<Long, Long> epochs = new HashMap<>();
+    private final Map<Long, Long> epochsBySource = new HashMap<>();
 
     DeadLetterSources(LeaderLog log, LeaderOutput output) {
         this.log = log;
@@ -31,45 +31,46 @@ final class DeadLetterSources {
      *
      * @return false if a later leader of the source has opened one before
      */
-    boolean admit(OriginMessage.Open open, Map<ChannelKey, OriginChannel> origins) {
-        Long newest = epochs.get(open.source());
-        if (newest != null && newest > open.sourceEpoch()) {
+    boolean admit(OriginMessage.Open open, Map<ChannelKey, OriginChannel> channels) {
+        Long highestEpoch = epochsBySource.get(open.source());
+        if (highestEpoch != null && highestEpoch > open.sourceEpoch()) {
             return false;
         }
-        if (newest == null || newest < open.sourceEpoch()) {
-            epochs.put(open.source(), open.sourceEpoch());
-            origins.values().removeIf(each -> each.source == open.source() && each.sourceEpoch < open.sourceEpoch());
+        if (highestEpoch == null || highestEpoch < open.sourceEpoch()) {
+            epochsBySource.put(open.source(), open.sourceEpoch());
+            channels.values()
+                    .removeIf(channel -> channel.source == open.source() && channel.sourceEpoch < open.sourceEpoch());
         }
         return true;
     }
 
     /** How many sources are remembered. */
     int count() {
-        return epochs.size();
+        return epochsBySource.size();
     }
 
     /** Forgets dead letters that have left their source for good. */
-    void settled(OriginMessage.DeadLettersSettled settled) {
-        if (log.state().dedupe().deadLetterSources().contains(settled.source())) {
-            log.put(new ReplicaRecord.DeadLettersSettled(
+    void onDeadLettersSettled(OriginMessage.DeadLettersSettled settled) {
+        if (log.state().dedupeTables().deadLetterSources().contains(settled.source())) {
+            log.appendEvent(new ReplicaRecord.DeadLettersSettled(
                     log.nextId(), settled.source(), settled.floor(), settled.deadLetters()));
         }
     }
 
     /** Forgets queues that were deleted: nobody sends their dead letters again. */
-    void forgetDeleted() {
-        epochs.keySet().removeIf(output::isDeleted);
-        for (long source : log.state().dedupe().deadLetterSources()) {
+    void removeDeletedSources() {
+        epochsBySource.keySet().removeIf(output::isDeleted);
+        for (long source : log.state().dedupeTables().deadLetterSources()) {
             if (output.isDeleted(source)) {
-                log.put(new ReplicaRecord.DeadLettersSettled(log.nextId(), source, ALL, new IdRangeSet()));
+                log.appendEvent(new ReplicaRecord.DeadLettersSettled(log.nextId(), source, MAX_ID, new IdRangeSet()));
             }
         }
     }
 
     /** After a purge, a restore that is resumed begins this queue again. */
-    void forgetRestores() {
+    void resetRestores() {
         for (long source : RestorePublishIds.sources(log.state())) {
-            log.put(new ReplicaRecord.DeadLettersSettled(log.nextId(), source, ALL, new IdRangeSet()));
+            log.appendEvent(new ReplicaRecord.DeadLettersSettled(log.nextId(), source, MAX_ID, new IdRangeSet()));
         }
     }
 }

@@ -14,23 +14,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class DedupeChannel {
     /** A wide fanout has a table for each pair of a channel and a queue, mostly with one entry. */
-    private static final int START = 1;
+    private static final int INITIAL_CAPACITY = 1;
 
-    private static final int MIN_COMPACT_AT = 16;
+    private static final int MIN_COMPACTION_THRESHOLD = 16;
 
     final ChannelKey key;
     /** Highest number ever accepted; 0: none. */
-    long highest;
+    long highestNumber;
     /** The channel publishes no more, and is kept only for a freeze. */
     boolean isClosed;
 
-    private long[] numbers = new long[START];
-    private long[] epochs = new long[START];
-    private long[] indexes = new long[START];
+    private long[] numbers = new long[INITIAL_CAPACITY];
+    private long[] epochs = new long[INITIAL_CAPACITY];
+    private long[] indexes = new long[INITIAL_CAPACITY];
     private int head;
     private int count;
     /** During a freeze, trimming searches all entries only when there are so many. That costs O(1) amortised. */
-    private int compactAt = MIN_COMPACT_AT;
+    private int compactionThreshold = MIN_COMPACTION_THRESHOLD;
 
     DedupeChannel(ChannelKey key) {
         this.key = key;
@@ -42,23 +42,23 @@ final class DedupeChannel {
 
     /** Adds a number; one that is there gets the new id. */
     void put(long number, long epoch, long index) {
-        int at = count;
+        int offset = count;
         if (count > 0 && numbers[slot(count - 1)] >= number) {
-            int found = find(number);
-            if (found >= 0) {
-                epochs[slot(found)] = epoch;
-                indexes[slot(found)] = index;
+            int existing = binarySearch(number);
+            if (existing >= 0) {
+                epochs[slot(existing)] = epoch;
+                indexes[slot(existing)] = index;
                 return;
             }
-            at = -1 - found;
+            offset = -1 - existing;
         }
         if (count == numbers.length) {
             grow();
         }
-        for (int to = count; to > at; to--) {
+        for (int to = count; to > offset; to--) {
             move(slot(to - 1), slot(to));
         }
-        int slot = slot(at);
+        int slot = slot(offset);
         numbers[slot] = number;
         epochs[slot] = epoch;
         indexes[slot] = index;
@@ -66,22 +66,22 @@ final class DedupeChannel {
     }
 
     boolean contains(long number) {
-        return find(number) >= 0;
+        return binarySearch(number) >= 0;
     }
 
     /** The id under which the number was accepted, or null. */
     @Nullable
     MessageId get(long number) {
-        int at = find(number);
-        return at < 0 ? null : new MessageId(epochs[slot(at)], indexes[slot(at)]);
+        int offset = binarySearch(number);
+        return offset < 0 ? null : new MessageId(epochs[slot(offset)], indexes[slot(offset)]);
     }
 
     void remove(long number) {
-        int at = find(number);
-        if (at < 0) {
+        int offset = binarySearch(number);
+        if (offset < 0) {
             return;
         }
-        for (int from = at + 1; from < count; from++) {
+        for (int from = offset + 1; from < count; from++) {
             move(slot(from), slot(from - 1));
         }
         count--;
@@ -93,89 +93,89 @@ final class DedupeChannel {
             head = (head + 1) & (numbers.length - 1);
             count--;
         }
-        if (frozenEpoch > 0 && count >= compactAt) {
+        if (frozenEpoch > 0 && count >= compactionThreshold) {
             compact(floor, frozenEpoch);
-            compactAt = Math.max(2 * count, MIN_COMPACT_AT);
+            compactionThreshold = Math.max(2 * count, MIN_COMPACTION_THRESHOLD);
         }
     }
 
     private void compact(long floor, long frozenEpoch) {
-        keep(number -> number >= floor, frozenEpoch);
+        retainIf(number -> number >= floor, frozenEpoch);
     }
 
     /** Forgets all other numbers, except those whose id is older than the frozen epoch. */
-    void keep(LongPredicate isKept, long frozenEpoch) {
-        int kept = 0;
-        for (int at = 0; at < count; at++) {
-            int from = slot(at);
-            if (isKept.test(numbers[from]) || epochs[from] < frozenEpoch) {
-                move(from, slot(kept++));
+    void retainIf(LongPredicate shouldRetain, long frozenEpoch) {
+        int retainedCount = 0;
+        for (int offset = 0; offset < count; offset++) {
+            int from = slot(offset);
+            if (shouldRetain.test(numbers[from]) || epochs[from] < frozenEpoch) {
+                move(from, slot(retainedCount++));
             }
         }
-        count = kept;
+        count = retainedCount;
     }
 
     void forEach(BiConsumer<Long, MessageId> visitor) {
-        for (int at = 0; at < count; at++) {
-            visitor.accept(numbers[slot(at)], new MessageId(epochs[slot(at)], indexes[slot(at)]));
+        for (int offset = 0; offset < count; offset++) {
+            visitor.accept(numbers[slot(offset)], new MessageId(epochs[slot(offset)], indexes[slot(offset)]));
         }
     }
 
     DedupeChannel copy() {
         DedupeChannel other = new DedupeChannel(key);
-        other.highest = highest;
+        other.highestNumber = highestNumber;
         other.isClosed = isClosed;
-        for (int at = 0; at < count; at++) {
-            other.put(numbers[slot(at)], epochs[slot(at)], indexes[slot(at)]);
+        for (int offset = 0; offset < count; offset++) {
+            other.put(numbers[slot(offset)], epochs[slot(offset)], indexes[slot(offset)]);
         }
         return other;
     }
 
     void write(RecordWriter out) {
-        out.putVar(key.node());
-        out.putVar(key.boot());
-        out.putVar(key.channel());
-        out.putVar(highest);
+        out.putVarint(key.node());
+        out.putVarint(key.boot());
+        out.putVarint(key.channel());
+        out.putVarint(highestNumber);
         out.putByte(isClosed ? 1 : 0);
-        out.putVar(count);
-        long before = 0;
-        for (int at = 0; at < count; at++) {
-            int slot = slot(at);
-            out.putVar(numbers[slot] - before);
-            out.putVar(epochs[slot]);
-            out.putVar(indexes[slot]);
-            before = numbers[slot];
+        out.putVarint(count);
+        long previousNumber = 0;
+        for (int offset = 0; offset < count; offset++) {
+            int slot = slot(offset);
+            out.putVarint(numbers[slot] - previousNumber);
+            out.putVarint(epochs[slot]);
+            out.putVarint(indexes[slot]);
+            previousNumber = numbers[slot];
         }
     }
 
     static DedupeChannel read(RecordReader in) {
-        DedupeChannel channel = new DedupeChannel(new ChannelKey(in.getInt(), in.getVar(), in.getVar()));
-        channel.highest = in.getVar();
+        DedupeChannel channel = new DedupeChannel(new ChannelKey(in.getInt(), in.getVarint(), in.getVarint()));
+        channel.highestNumber = in.getVarint();
         channel.isClosed = in.getFlag();
         int count = in.getCount();
         long number = 0;
-        for (int at = 0; at < count; at++) {
-            long step = in.getVar();
-            number += step;
-            if (number < 0 || step < 0 || (at > 0 && step == 0)) {
+        for (int offset = 0; offset < count; offset++) {
+            long delta = in.getVarint();
+            number += delta;
+            if (number < 0 || delta < 0 || (offset > 0 && delta == 0)) {
                 throw new CodecException("numbers of a channel are out of order");
             }
-            channel.put(number, in.getVar(), in.getVar());
+            channel.put(number, in.getVarint(), in.getVarint());
         }
         return channel;
     }
 
     /** The place of the number, or {@code -1 - place} where it belongs. */
-    private int find(long number) {
+    private int binarySearch(long number) {
         int low = 0;
         int high = count - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            long found = numbers[slot(middle)];
-            if (found == number) {
+            long middleNumber = numbers[slot(middle)];
+            if (middleNumber == number) {
                 return middle;
             }
-            if (found < number) {
+            if (middleNumber < number) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
@@ -184,8 +184,8 @@ final class DedupeChannel {
         return -1 - low;
     }
 
-    private int slot(int at) {
-        return (head + at) & (numbers.length - 1);
+    private int slot(int offset) {
+        return (head + offset) & (numbers.length - 1);
     }
 
     private void move(int from, int to) {
@@ -195,17 +195,17 @@ final class DedupeChannel {
     }
 
     private void grow() {
-        numbers = unrolled(numbers);
-        epochs = unrolled(epochs);
-        indexes = unrolled(indexes);
+        numbers = growRing(numbers);
+        epochs = growRing(epochs);
+        indexes = growRing(indexes);
         head = 0;
     }
 
-    private long[] unrolled(long[] ring) {
+    private long[] growRing(long[] ring) {
         long[] larger = new long[2 * ring.length];
-        int first = ring.length - head;
-        System.arraycopy(ring, head, larger, 0, first);
-        System.arraycopy(ring, 0, larger, first, head);
+        int headLength = ring.length - head;
+        System.arraycopy(ring, head, larger, 0, headLength);
+        System.arraycopy(ring, 0, larger, headLength, head);
         return larger;
     }
 }

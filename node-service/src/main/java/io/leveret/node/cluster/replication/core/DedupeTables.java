@@ -32,33 +32,33 @@ import org.jspecify.annotations.Nullable;
  * their source says so.
  *
  * <p>An entry counts only while the replica knows its id; the caller must check that. Bounds: the unanswered publishes
- * of all origins; during a freeze also those of its beginning; {@link #RESENT_MAX} resent publishes, of which the
+ * of all origins; during a freeze also those of its beginning; {@link #MAX_RESENT_ENTRIES} resent publishes, of which the
  * oldest go first.
  */
 public final class DedupeTables {
     /** Some 15 MB at most. Beyond it a merge may bring a duplicate, but nothing is lost. */
-    static final int RESENT_MAX = 100_000;
+    static final int MAX_RESENT_ENTRIES = 100_000;
 
     private final Map<ChannelKey, DedupeChannel> channels = new HashMap<>();
     private Map<PublishId, MessageId> resent = new LinkedHashMap<>();
-    private IdRangeSet copies = new IdRangeSet();
+    private IdRangeSet duplicateIds = new IdRangeSet();
     private long frozenEpoch;
     /** The channel that was asked for last. The publishes of a channel come in batches. */
-    private @Nullable DedupeChannel latest;
+    private @Nullable DedupeChannel cachedChannel;
     /** The replica's own tables from before its cut, until it is in sync. */
-    private @Nullable DedupeTables former;
+    private @Nullable DedupeTables previousTables;
 
     DedupeTables copy() {
         DedupeTables other = new DedupeTables();
         channels.forEach((key, channel) -> other.channels.put(key, channel.copy()));
         other.resent.putAll(resent);
-        other.copies = copies.copy();
+        other.duplicateIds = duplicateIds.copy();
         other.frozenEpoch = frozenEpoch;
         return other;
     }
 
-    IdRangeSet copies() {
-        return copies;
+    IdRangeSet duplicateIds() {
+        return duplicateIds;
     }
 
     long frozenEpoch() {
@@ -69,18 +69,18 @@ public final class DedupeTables {
      * Keeps the replica's own tables beside those that it takes over from its leader. It needs them if it must lead
      * before its messages are compared.
      */
-    void keepFormer(DedupeTables before, Predicate<MessageId> isLive) {
-        DedupeTables kept = new DedupeTables();
-        if (before.former != null) {
-            kept.addLive(before.former, isLive, isLive);
+    void retainPrevious(DedupeTables oldTables, Predicate<MessageId> isLive) {
+        DedupeTables retained = new DedupeTables();
+        if (oldTables.previousTables != null) {
+            retained.addLiveEntries(oldTables.previousTables, isLive, isLive);
         }
-        kept.addLive(before, isLive, isLive);
-        former = kept.channels.isEmpty() && kept.resent.isEmpty() ? null : kept;
+        retained.addLiveEntries(oldTables, isLive, isLive);
+        previousTables = retained.channels.isEmpty() && retained.resent.isEmpty() ? null : retained;
     }
 
     /** This replica is in sync. The leader's tables are right for all its messages. */
-    void forgetFormer() {
-        former = null;
+    void discardPrevious() {
+        previousTables = null;
     }
 
     /**
@@ -89,13 +89,17 @@ public final class DedupeTables {
      *
      * @return its own ids, which are to be settled
      */
-    IdRangeSet duplicates(IdRangeSet known, Predicate<MessageId> isLive) {
+    IdRangeSet findDuplicates(IdRangeSet knownIds, Predicate<MessageId> isLive) {
         IdRangeSet duplicates = new IdRangeSet();
-        if (former != null) {
-            for (DedupeChannel each : former.channels.values()) {
-                each.forEach((number, id) -> {
-                    MessageId here = held(new PublishId(each.key.node(), each.key.boot(), each.key.channel(), number));
-                    if (here != null && !here.equals(id) && known.contains(here) && isLive.test(id)) {
+        if (previousTables != null) {
+            for (DedupeChannel channel : previousTables.channels.values()) {
+                channel.forEach((number, id) -> {
+                    MessageId existingId = acceptedId(
+                            new PublishId(channel.key.node(), channel.key.boot(), channel.key.channel(), number));
+                    if (existingId != null
+                            && !existingId.equals(id)
+                            && knownIds.contains(existingId)
+                            && isLive.test(id)) {
                         duplicates.add(id);
                     }
                 });
@@ -105,10 +109,10 @@ public final class DedupeTables {
     }
 
     /** This replica leads before it was in sync. Its own earlier tables count again. */
-    void recallFormer(IdRangeSet known, Predicate<MessageId> isLive) {
-        if (former != null) {
-            addLive(former, isLive, known::contains);
-            former = null;
+    void restorePrevious(IdRangeSet knownIds, Predicate<MessageId> isLive) {
+        if (previousTables != null) {
+            addLiveEntries(previousTables, isLive, knownIds::contains);
+            previousTables = null;
         }
     }
 
@@ -116,22 +120,22 @@ public final class DedupeTables {
      * Adds the entries of live messages that have no entry here that counts. Settled messages are left out: they may be
      * settled only because the leader has another copy, which may be missing here.
      */
-    private void addLive(DedupeTables other, Predicate<MessageId> isLive, Predicate<MessageId> counts) {
+    private void addLiveEntries(DedupeTables other, Predicate<MessageId> isLive, Predicate<MessageId> isValid) {
         for (DedupeChannel each : other.channels.values()) {
             each.forEach((number, id) -> {
-                PublishId origin = new PublishId(each.key.node(), each.key.boot(), each.key.channel(), number);
-                MessageId here = held(origin);
-                if (isLive.test(id) && (here == null || !counts.test(here))) {
-                    DedupeChannel channel = channelOf(origin);
+                PublishId publishId = new PublishId(each.key.node(), each.key.boot(), each.key.channel(), number);
+                MessageId existingId = acceptedId(publishId);
+                if (isLive.test(id) && (existingId == null || !isValid.test(existingId))) {
+                    DedupeChannel channel = getOrCreateChannel(publishId);
                     channel.put(number, id.epoch(), id.index());
-                    channel.highest = Math.max(channel.highest, number);
+                    channel.highestNumber = Math.max(channel.highestNumber, number);
                 }
             });
         }
-        other.resent.forEach((origin, id) -> {
-            MessageId here = resent.get(origin);
-            if (isLive.test(id) && (here == null || !counts.test(here))) {
-                noteResent(origin, id);
+        other.resent.forEach((publishId, id) -> {
+            MessageId existingId = resent.get(publishId);
+            if (isLive.test(id) && (existingId == null || !isValid.test(existingId))) {
+                recordResent(publishId, id);
             }
         });
     }
@@ -141,32 +145,32 @@ public final class DedupeTables {
     }
 
     /** The state of a freeze, to undo its end. */
-    record FreezeState(long epoch, Map<PublishId, MessageId> resent, IdRangeSet copies) {}
+    record FreezeState(long epoch, Map<PublishId, MessageId> resent, IdRangeSet duplicateIds) {}
 
     /**
      * Ends the freeze: no abandoned replica can bring a message any more.
      *
-     * @return what {@link #refreeze} needs to undo this
+     * @return what {@link #undoThaw} needs to undo this
      */
     FreezeState thaw() {
-        FreezeState before = new FreezeState(frozenEpoch, resent, copies);
+        FreezeState freezeState = new FreezeState(frozenEpoch, resent, duplicateIds);
         frozenEpoch = 0;
-        copies = new IdRangeSet();
+        duplicateIds = new IdRangeSet();
         resent = new LinkedHashMap<>();
-        return before;
+        return freezeState;
     }
 
-    void refreeze(FreezeState before) {
-        frozenEpoch = before.epoch();
-        resent = before.resent();
-        copies = before.copies();
+    void undoThaw(FreezeState freezeState) {
+        frozenEpoch = freezeState.epoch();
+        resent = freezeState.resent();
+        duplicateIds = freezeState.duplicateIds();
     }
 
     /** The end of a freeze is committed. Closed channels that were kept for it go. */
-    void dropClosed() {
+    void removeClosedChannels() {
         if (frozenEpoch == 0) {
             channels.values().removeIf(channel -> channel.isClosed);
-            latest = null;
+            cachedChannel = null;
         }
     }
 
@@ -174,26 +178,26 @@ public final class DedupeTables {
      * Recovery: adds a publish that only a {@link ReplicaRecord.SettledTransients} names, unless there is an entry for
      * it whose id is known. Any other entry is of an earlier copy, which was undone.
      */
-    void remember(PublishId origin, MessageId id, boolean isResent, IdRangeSet known) {
+    void addRecovered(PublishId publishId, MessageId id, boolean isResent, IdRangeSet knownIds) {
         if (isResent) {
-            noteResent(origin, id);
+            recordResent(publishId, id);
         }
-        addMerged(origin, id, known);
-        DedupeChannel channel = channelOf(origin);
-        channel.highest = Math.max(channel.highest, origin.number());
+        addMerged(publishId, id, knownIds);
+        DedupeChannel channel = getOrCreateChannel(publishId);
+        channel.highestNumber = Math.max(channel.highestNumber, publishId.number());
     }
 
     @Nullable
     DedupeChannel channel(int node, long boot, long channel) {
-        DedupeChannel found = latest;
-        if (found != null && found.key.channel() == channel && found.key.node() == node && found.key.boot() == boot) {
-            return found;
+        DedupeChannel table = cachedChannel;
+        if (table != null && table.key.channel() == channel && table.key.node() == node && table.key.boot() == boot) {
+            return table;
         }
-        found = channels.get(new ChannelKey(node, boot, channel));
-        if (found != null) {
-            latest = found;
+        table = channels.get(new ChannelKey(node, boot, channel));
+        if (table != null) {
+            cachedChannel = table;
         }
-        return found;
+        return table;
     }
 
     @Nullable
@@ -201,40 +205,40 @@ public final class DedupeTables {
         return channel(key.node(), key.boot(), key.channel());
     }
 
-    private DedupeChannel channelOf(PublishId origin) {
-        DedupeChannel found = channel(origin.node(), origin.boot(), origin.channel());
-        if (found == null) {
-            found = new DedupeChannel(ChannelKey.of(origin));
-            channels.put(found.key, found);
-            latest = found;
+    private DedupeChannel getOrCreateChannel(PublishId publishId) {
+        DedupeChannel table = channel(publishId.node(), publishId.boot(), publishId.channel());
+        if (table == null) {
+            table = new DedupeChannel(ChannelKey.of(publishId));
+            channels.put(table.key, table);
+            cachedChannel = table;
         }
-        return found;
+        return table;
     }
 
     /**
      * Records an accepted publish.
      *
-     * @return the highest number before, for {@link #takeBack}; -1 if the channel is new
+     * @return the highest number before, for {@link #undoAccept}; -1 if the channel is new
      */
-    long accept(PublishId origin, long epoch, long index) {
-        DedupeChannel channel = channelOf(origin);
-        long before = channel.count() == 0 && channel.highest == 0 ? -1 : channel.highest;
-        channel.put(origin.number(), epoch, index);
-        channel.highest = Math.max(before, origin.number());
-        return before;
+    long accept(PublishId publishId, long epoch, long index) {
+        DedupeChannel channel = getOrCreateChannel(publishId);
+        long previousHighest = channel.count() == 0 && channel.highestNumber == 0 ? -1 : channel.highestNumber;
+        channel.put(publishId.number(), epoch, index);
+        channel.highestNumber = Math.max(previousHighest, publishId.number());
+        return previousHighest;
     }
 
-    /** Removes an accepted publish. @param before what {@link #accept} returned */
-    void takeBack(PublishId origin, long before) {
-        DedupeChannel channel = channel(origin.node(), origin.boot(), origin.channel());
+    /** Removes an accepted publish. @param previousHighest what {@link #accept} returned */
+    void undoAccept(PublishId publishId, long previousHighest) {
+        DedupeChannel channel = channel(publishId.node(), publishId.boot(), publishId.channel());
         if (channel == null) {
             return;
         }
-        channel.remove(origin.number());
-        channel.highest = Math.max(0, before);
-        if (before < 0 && channel.count() == 0) {
+        channel.remove(publishId.number());
+        channel.highestNumber = Math.max(0, previousHighest);
+        if (previousHighest < 0 && channel.count() == 0) {
             channels.remove(channel.key);
-            latest = null;
+            cachedChannel = null;
         }
     }
 
@@ -243,51 +247,52 @@ public final class DedupeTables {
      *
      * @return whether it was added
      */
-    boolean addMerged(PublishId origin, MessageId id, IdRangeSet known) {
-        DedupeChannel channel = channelOf(origin);
-        MessageId here = channel.get(origin.number());
-        if (here != null && known.contains(here)) {
+    boolean addMerged(PublishId publishId, MessageId id, IdRangeSet knownIds) {
+        DedupeChannel channel = getOrCreateChannel(publishId);
+        MessageId existingId = channel.get(publishId.number());
+        if (existingId != null && knownIds.contains(existingId)) {
             return false;
         }
-        channel.put(origin.number(), id.epoch(), id.index());
+        channel.put(publishId.number(), id.epoch(), id.index());
         return true;
     }
 
-    void removeMerged(PublishId origin) {
-        DedupeChannel channel = channel(origin.node(), origin.boot(), origin.channel());
+    void removeMerged(PublishId publishId) {
+        DedupeChannel channel = channel(publishId.node(), publishId.boot(), publishId.channel());
         if (channel != null) {
-            channel.remove(origin.number());
-            if (channel.count() == 0 && channel.highest == 0) {
+            channel.remove(publishId.number());
+            if (channel.count() == 0 && channel.highestNumber == 0) {
                 channels.remove(channel.key);
-                latest = null;
+                cachedChannel = null;
             }
         }
     }
 
     /** The id under which the publish was accepted, or null. */
     @Nullable
-    MessageId held(PublishId origin) {
-        DedupeChannel channel = channel(origin.node(), origin.boot(), origin.channel());
-        return channel == null ? null : channel.get(origin.number());
+    MessageId acceptedId(PublishId publishId) {
+        DedupeChannel channel = channel(publishId.node(), publishId.boot(), publishId.channel());
+        return channel == null ? null : channel.get(publishId.number());
     }
 
     @Nullable
-    MessageId resent(PublishId origin) {
-        return resent.get(origin);
+    MessageId resentId(PublishId publishId) {
+        return resent.get(publishId);
     }
 
     /** Finds the publishes of these messages. This searches all tables, so it is for rare cases. */
     void forEachPublish(IdRangeSet ids, BiConsumer<PublishId, MessageId> visitor) {
-        for (DedupeChannel each : channels.values()) {
-            each.forEach((number, id) -> {
+        for (DedupeChannel channel : channels.values()) {
+            channel.forEach((number, id) -> {
                 if (ids.contains(id)) {
-                    visitor.accept(new PublishId(each.key.node(), each.key.boot(), each.key.channel(), number), id);
+                    visitor.accept(
+                            new PublishId(channel.key.node(), channel.key.boot(), channel.key.channel(), number), id);
                 }
             });
         }
-        resent.forEach((origin, id) -> {
-            if (ids.contains(id) && !id.equals(held(origin))) {
-                visitor.accept(origin, id);
+        resent.forEach((publishId, id) -> {
+            if (ids.contains(id) && !id.equals(acceptedId(publishId))) {
+                visitor.accept(publishId, id);
             }
         });
     }
@@ -302,28 +307,28 @@ public final class DedupeTables {
 
     /** @return what was noted for the origin before, or null */
     @Nullable
-    MessageId noteResent(PublishId origin, MessageId id) {
-        MessageId before = resent.put(origin, id);
-        if (resent.size() > RESENT_MAX) {
+    MessageId recordResent(PublishId publishId, MessageId id) {
+        MessageId previousId = resent.put(publishId, id);
+        if (resent.size() > MAX_RESENT_ENTRIES) {
             Iterator<PublishId> oldest = resent.keySet().iterator();
             oldest.next();
             oldest.remove();
         }
-        return before;
+        return previousId;
     }
 
-    /** Undoes {@link #noteResent}. @param before what it returned */
-    void unnoteResent(PublishId origin, @Nullable MessageId before) {
-        if (before == null) {
-            resent.remove(origin);
+    /** Undoes {@link #recordResent}. @param previousId what it returned */
+    void undoRecordResent(PublishId publishId, @Nullable MessageId previousId) {
+        if (previousId == null) {
+            resent.remove(publishId);
         } else {
-            resent.put(origin, before);
+            resent.put(publishId, previousId);
         }
     }
 
     /** The publish that carried this floor is committed. Older entries of the channel go. */
-    void trim(PublishId origin, long floor) {
-        DedupeChannel channel = channel(origin.node(), origin.boot(), origin.channel());
+    void trim(PublishId publishId, long floor) {
+        DedupeChannel channel = channel(publishId.node(), publishId.boot(), publishId.channel());
         if (channel != null) {
             channel.trim(floor, frozenEpoch);
         }
@@ -335,16 +340,16 @@ public final class DedupeTables {
      * @param isLost whether its node restarted: its last publishes may have reached another leader, too, so that
      *     duplicates may exist
      */
-    void close(ChannelKey key, boolean isLost) {
+    void closeChannel(ChannelKey key, boolean isLost) {
         DedupeChannel channel = channels.get(key);
         if (channel == null) {
             return;
         }
         if (isLost) {
             channel.forEach((number, id) -> {
-                PublishId origin = new PublishId(key.node(), key.boot(), key.channel(), number);
-                if (!resent.containsKey(origin)) {
-                    noteResent(origin, id);
+                PublishId publishId = new PublishId(key.node(), key.boot(), key.channel(), number);
+                if (!resent.containsKey(publishId)) {
+                    recordResent(publishId, id);
                 }
             });
         }
@@ -352,20 +357,20 @@ public final class DedupeTables {
         channel.isClosed = true;
         if (frozenEpoch == 0) {
             channels.remove(key);
-            latest = null;
+            cachedChannel = null;
         }
     }
 
     /** Dead letters have left their source for good: those named, and all older than the floor. That is committed. */
-    void forgetDeadLetters(long source, MessageId floor, IdRangeSet deadLetters) {
-        latest = null;
+    void removeDeadLetters(long source, MessageId floor, IdRangeSet deadLetters) {
+        cachedChannel = null;
         channels.values().removeIf(channel -> {
             ChannelKey key = channel.key;
-            if (key.node() != PublishId.LETTER || key.boot() != source) {
+            if (key.node() != PublishId.DEAD_LETTER_NODE || key.boot() != source) {
                 return false;
             }
             long epoch = key.channel();
-            channel.keep(
+            channel.retainIf(
                     number -> (epoch > floor.epoch() || (epoch == floor.epoch() && number >= floor.index()))
                             && !deadLetters.contains(epoch, number),
                     frozenEpoch);
@@ -377,7 +382,9 @@ public final class DedupeTables {
     int deadLetterCount(long source) {
         int count = 0;
         for (DedupeChannel channel : channels.values()) {
-            count += channel.key.node() == PublishId.LETTER && channel.key.boot() == source ? channel.count() : 0;
+            count += channel.key.node() == PublishId.DEAD_LETTER_NODE && channel.key.boot() == source
+                    ? channel.count()
+                    : 0;
         }
         return count;
     }
@@ -386,7 +393,7 @@ public final class DedupeTables {
     Set<Long> deadLetterSources() {
         Set<Long> sources = new TreeSet<>();
         channels.keySet().forEach(key -> {
-            if (key.node() == PublishId.LETTER) {
+            if (key.node() == PublishId.DEAD_LETTER_NODE) {
                 sources.add(key.boot());
             }
         });
@@ -398,7 +405,7 @@ public final class DedupeTables {
     }
 
     /** Shows the channels that are not closed. */
-    void forEachOpen(Consumer<ChannelKey> visitor) {
+    void forEachOpenChannel(Consumer<ChannelKey> visitor) {
         channels.values().forEach(channel -> {
             if (!channel.isClosed) {
                 visitor.accept(channel.key);
@@ -407,21 +414,21 @@ public final class DedupeTables {
     }
 
     void write(RecordWriter out) {
-        out.putByte(former == null ? 0 : 1);
-        if (former != null) {
-            former.write(out);
+        out.putByte(previousTables == null ? 0 : 1);
+        if (previousTables != null) {
+            previousTables.write(out);
         }
-        out.putVar(frozenEpoch);
-        out.putVar(channels.size());
+        out.putVarint(frozenEpoch);
+        out.putVarint(channels.size());
         channels.values().forEach(channel -> channel.write(out));
         writeResent(out, resent);
-        out.putRuns(copies);
+        out.putRanges(duplicateIds);
     }
 
     static void writeResent(RecordWriter out, Map<PublishId, MessageId> resent) {
-        out.putVar(resent.size());
-        resent.forEach((origin, id) -> {
-            writeOrigin(out, origin);
+        out.putVarint(resent.size());
+        resent.forEach((publishId, id) -> {
+            writePublishId(out, publishId);
             out.putId(id);
         });
     }
@@ -429,9 +436,9 @@ public final class DedupeTables {
     static Map<PublishId, MessageId> readResent(RecordReader in) {
         Map<PublishId, MessageId> resent = new LinkedHashMap<>();
         int count = in.getCount();
-        for (int at = 0; at < count; at++) {
-            PublishId origin = readOrigin(in);
-            resent.put(origin, in.getId());
+        for (int i = 0; i < count; i++) {
+            PublishId publishId = readPublishId(in);
+            resent.put(publishId, in.getId());
         }
         return resent;
     }
@@ -442,32 +449,32 @@ public final class DedupeTables {
 
     /** Former tables have no former tables. */
     private static DedupeTables read(RecordReader in, int depth) {
-        DedupeTables dedupe = new DedupeTables();
+        DedupeTables tables = new DedupeTables();
         if (in.getFlag()) {
             if (depth > 0) {
                 throw new CodecException("former tables within former tables");
             }
-            dedupe.former = read(in, depth + 1);
+            tables.previousTables = read(in, depth + 1);
         }
-        dedupe.frozenEpoch = in.getVar();
+        tables.frozenEpoch = in.getVarint();
         int count = in.getCount();
-        for (int at = 0; at < count; at++) {
+        for (int i = 0; i < count; i++) {
             DedupeChannel channel = DedupeChannel.read(in);
-            dedupe.channels.put(channel.key, channel);
+            tables.channels.put(channel.key, channel);
         }
-        dedupe.resent = readResent(in);
-        dedupe.copies = in.getRuns();
-        return dedupe;
+        tables.resent = readResent(in);
+        tables.duplicateIds = in.getRanges();
+        return tables;
     }
 
-    static void writeOrigin(RecordWriter out, PublishId origin) {
-        out.putVar(origin.node());
-        out.putVar(origin.boot());
-        out.putVar(origin.channel());
-        out.putVar(origin.number());
+    static void writePublishId(RecordWriter out, PublishId publishId) {
+        out.putVarint(publishId.node());
+        out.putVarint(publishId.boot());
+        out.putVarint(publishId.channel());
+        out.putVarint(publishId.number());
     }
 
-    static PublishId readOrigin(RecordReader in) {
-        return new PublishId(in.getInt(), in.getVar(), in.getVar(), in.getVar());
+    static PublishId readPublishId(RecordReader in) {
+        return new PublishId(in.getInt(), in.getVarint(), in.getVarint(), in.getVarint());
     }
 }

@@ -8,64 +8,64 @@ import io.leveret.node.broker.message.MessageId;
  * them. Bound: the records that the journal has not written yet.
  */
 final class DurabilityTracker {
-    private static final int START = 2;
+    private static final int INITIAL_CAPACITY = 2;
 
-    private long appended;
-    private long durable;
+    private long appendedCount;
+    private long durableCount;
     /** A ring of the records that are not durable: for each the last event before it. */
-    private long[] epochs = new long[START];
+    private long[] epochs = new long[INITIAL_CAPACITY];
 
-    private long[] indexes = new long[START];
+    private long[] indexes = new long[INITIAL_CAPACITY];
 
     /**
      * A record was appended to the journal.
      *
      * @param endEpoch the epoch of the last event before it, as {@code endIndex} its index
      */
-    void appended(long endEpoch, long endIndex) {
-        if (appended - durable == epochs.length) {
+    void onAppended(long endEpoch, long endIndex) {
+        if (appendedCount - durableCount == epochs.length) {
             grow();
         }
-        int slot = (int) (appended & (epochs.length - 1));
+        int slot = (int) (appendedCount & (epochs.length - 1));
         epochs[slot] = endEpoch;
         indexes[slot] = endIndex;
-        appended++;
+        appendedCount++;
     }
 
     /** How many records went to the journal. */
-    long count() {
-        return appended;
+    long appendedCount() {
+        return appendedCount;
     }
 
     long durableCount() {
-        return durable;
+        return durableCount;
     }
 
     /** The first {@code count} records are on disk. */
-    void durable(long count) {
-        if (count > appended) {
-            throw new IllegalStateException(count + " records on disk of " + appended);
+    void markDurable(long count) {
+        if (count > appendedCount) {
+            throw new IllegalStateException(count + " records on disk of " + appendedCount);
         }
-        durable = Math.max(durable, count);
+        durableCount = Math.max(durableCount, count);
     }
 
-    /** The last event on disk, with everything before it. @param end the last event that was applied */
-    MessageId end(MessageId end) {
-        if (durable == appended) {
-            return end;
+    /** The last event on disk, with everything before it. @param lastApplied the last event that was applied */
+    MessageId durableEnd(MessageId lastApplied) {
+        if (durableCount == appendedCount) {
+            return lastApplied;
         }
-        int slot = (int) (durable & (epochs.length - 1));
+        int slot = (int) (durableCount & (epochs.length - 1));
         return new MessageId(epochs[slot], indexes[slot]);
     }
 
     private void grow() {
-        long[] moreEpochs = new long[2 * epochs.length];
-        long[] moreIndexes = new long[2 * epochs.length];
-        for (long at = durable; at < appended; at++) {
-            moreEpochs[(int) (at & (moreEpochs.length - 1))] = epochs[(int) (at & (epochs.length - 1))];
-            moreIndexes[(int) (at & (moreEpochs.length - 1))] = indexes[(int) (at & (epochs.length - 1))];
+        long[] newEpochs = new long[2 * epochs.length];
+        long[] newIndexes = new long[2 * epochs.length];
+        for (long i = durableCount; i < appendedCount; i++) {
+            newEpochs[(int) (i & (newEpochs.length - 1))] = epochs[(int) (i & (epochs.length - 1))];
+            newIndexes[(int) (i & (newEpochs.length - 1))] = indexes[(int) (i & (epochs.length - 1))];
         }
-        epochs = moreEpochs;
-        indexes = moreIndexes;
+        epochs = newEpochs;
+        indexes = newIndexes;
     }
 }

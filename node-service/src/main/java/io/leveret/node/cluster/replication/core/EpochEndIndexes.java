@@ -45,10 +45,10 @@ public final class EpochEndIndexes {
     }
 
     /** The last index of an epoch, or 0. */
-    long of(long epoch) {
-        for (int at = count - 1; at >= 0; at--) {
-            if (pairs[2 * at] == epoch) {
-                return pairs[2 * at + 1];
+    long lastIndex(long epoch) {
+        for (int i = count - 1; i >= 0; i--) {
+            if (pairs[2 * i] == epoch) {
+                return pairs[2 * i + 1];
             }
         }
         return 0;
@@ -57,24 +57,24 @@ public final class EpochEndIndexes {
     /** The ids of all events up to these ends. */
     IdRangeSet ids() {
         IdRangeSet ids = new IdRangeSet();
-        for (int at = 0; at < count; at++) {
-            ids.addAll(IdRangeSet.range(pairs[2 * at], 1, pairs[2 * at + 1]));
+        for (int i = 0; i < count; i++) {
+            ids.addAll(IdRangeSet.range(pairs[2 * i], 1, pairs[2 * i + 1]));
         }
         return ids;
     }
 
     /** Whether the event was applied here. */
-    boolean has(MessageId id) {
-        return id.index() <= of(id.epoch());
+    boolean contains(MessageId id) {
+        return id.index() <= lastIndex(id.epoch());
     }
 
     /** Nothing after the point was applied. */
-    void truncate(MessageId point) {
-        while (count > 0 && pairs[2 * count - 2] > point.epoch()) {
+    void truncate(MessageId lastRetained) {
+        while (count > 0 && pairs[2 * count - 2] > lastRetained.epoch()) {
             count--;
         }
-        if (count > 0 && pairs[2 * count - 2] == point.epoch()) {
-            pairs[2 * count - 1] = Math.min(pairs[2 * count - 1], point.index());
+        if (count > 0 && pairs[2 * count - 2] == lastRetained.epoch()) {
+            pairs[2 * count - 1] = Math.min(pairs[2 * count - 1], lastRetained.index());
             if (pairs[2 * count - 1] == 0) {
                 count--;
             }
@@ -82,19 +82,19 @@ public final class EpochEndIndexes {
     }
 
     void write(RecordWriter out) {
-        out.putVar(count);
-        for (int at = 0; at < 2 * count; at++) {
-            out.putVar(pairs[at]);
+        out.putVarint(count);
+        for (int i = 0; i < 2 * count; i++) {
+            out.putVarint(pairs[i]);
         }
     }
 
     static EpochEndIndexes read(RecordReader in) {
         EpochEndIndexes ends = new EpochEndIndexes();
         int count = in.getCount();
-        for (int at = 0; at < count; at++) {
-            long epoch = in.getVar();
-            long index = in.getVar();
-            if (epoch < 0 || index < 1 || (at > 0 && epoch <= ends.pairs[2 * at - 2])) {
+        for (int i = 0; i < count; i++) {
+            long epoch = in.getVarint();
+            long index = in.getVarint();
+            if (epoch < 0 || index < 1 || (i > 0 && epoch <= ends.pairs[2 * i - 2])) {
                 throw new CodecException("ends are out of order");
             }
             ends.set(epoch, index);

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class InSyncSet {
     /** Lateness is measured in steps: so many within the mirror deadline. */
-    private static final int SAMPLES = 8;
+    private static final int SAMPLES_PER_DEADLINE = 8;
 
-    private final int self;
+    private final int localNode;
     private final ProtocolRules rules;
     private final Map<Integer, MirrorSession> sessions = new HashMap<>();
     /** The joins whose outcome is unknown, by node. */
@@ -36,17 +36,17 @@ final class InSyncSet {
      */
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     /** Used only without {@link ProtocolRule#SHRINK_COUNTS_WHEN_APPLIED}: nodes whose shrink was proposed. */
-    private final Set<Integer> assumedGone = new HashSet<>();
+    private final Set<Integer> assumedRemoved = new HashSet<>();
 
     private ReplicaSet placement;
-    private List<MirrorSession> streams = List.of();
+    private List<MirrorSession> streamingSessions = List.of();
 
     private record PendingJoin(MirrorSession session, long version) {}
 
     private record Sample(long time, MessageId end) {}
 
-    InSyncSet(int self, ReplicaSet placement, ProtocolRules rules) {
-        this.self = self;
+    InSyncSet(int localNode, ReplicaSet placement, ProtocolRules rules) {
+        this.localNode = localNode;
         this.placement = placement;
         this.rules = rules;
     }
@@ -59,18 +59,18 @@ final class InSyncSet {
      * Takes newer metadata. It ends the sessions of earlier boots and generations, and settles the outcome of older
      * joins.
      */
-    void placement(ReplicaSet next) {
-        placement = next;
-        pendingJoins.values().removeIf(join -> join.version() < next.version());
-        sessions.values().removeIf(each -> !isRecorded(each));
-        restream();
+    void updatePlacement(ReplicaSet newPlacement) {
+        placement = newPlacement;
+        pendingJoins.values().removeIf(join -> join.version() < newPlacement.version());
+        sessions.values().removeIf(session -> !matchesPlacement(session));
+        refreshStreamingSessions();
     }
 
-    private boolean isRecorded(MirrorSession session) {
-        ReplicaSet.Replica recorded = placement.replica(session.node());
-        return recorded != null
-                && (!rules.has(ProtocolRule.SESSION_NEEDS_BOOT_AND_GENERATION)
-                        || (recorded.boot() == session.id.boot() && recorded.generation() == session.id.generation()));
+    private boolean matchesPlacement(MirrorSession session) {
+        ReplicaSet.Replica replica = placement.replica(session.node());
+        return replica != null
+                && (!rules.isEnabled(ProtocolRule.SESSION_NEEDS_BOOT_AND_GENERATION)
+                        || (replica.boot() == session.id.boot() && replica.generation() == session.id.generation()));
     }
 
     @Nullable
@@ -83,31 +83,32 @@ final class InSyncSet {
     }
 
     /** The sessions that get events. The list never changes: a change makes a new one. */
-    List<MirrorSession> streams() {
-        return streams;
+    List<MirrorSession> streamingSessions() {
+        return streamingSessions;
     }
 
     void open(MirrorSession session) {
         sessions.put(session.node(), session);
         absentSince.remove(session.node());
-        restream();
+        refreshStreamingSessions();
     }
 
     void close(int node) {
         if (sessions.remove(node) != null) {
-            restream();
+            refreshStreamingSessions();
         }
     }
 
-    void restream() {
-        streams = sessions.values().stream().filter(MirrorSession::isStreaming).toList();
+    void refreshStreamingSessions() {
+        streamingSessions =
+                sessions.values().stream().filter(MirrorSession::isStreaming).toList();
     }
 
     /** Whether a commit waits for the node. */
     boolean isNeeded(int node) {
-        return node == self
-                || (placement.isInSync(node) && !assumedGone.contains(node))
-                || (pendingJoins.containsKey(node) && rules.has(ProtocolRule.PENDING_JOIN_IS_NEEDED));
+        return node == localNode
+                || (placement.isInSync(node) && !assumedRemoved.contains(node))
+                || (pendingJoins.containsKey(node) && rules.isEnabled(ProtocolRule.PENDING_JOIN_IS_NEEDED));
     }
 
     boolean isPendingJoin(int node) {
@@ -115,11 +116,12 @@ final class InSyncSet {
     }
 
     /** Whether a Hello of the node is to be adopted. */
-    boolean isAdopted(int node) {
-        return placement.isInSync(node) || (isPendingJoin(node) && rules.has(ProtocolRule.PENDING_JOIN_IS_ADOPTED));
+    boolean shouldAdopt(int node) {
+        return placement.isInSync(node)
+                || (isPendingJoin(node) && rules.isEnabled(ProtocolRule.PENDING_JOIN_IS_ADOPTED));
     }
 
-    void joinProposed(MirrorSession session) {
+    void onJoinProposed(MirrorSession session) {
         pendingJoins.put(session.node(), new PendingJoin(session, placement.version()));
     }
 
@@ -128,70 +130,70 @@ final class InSyncSet {
         pendingJoins.values().forEach(join -> visitor.accept(join.session(), join.version()));
     }
 
-    /** The last event that all needed replicas have received. @param own the leader's */
-    MessageId received(MessageId own) {
-        return least(own, false);
+    /** The last event that all needed replicas have received. @param leaderPosition the leader's */
+    MessageId minReceived(MessageId leaderPosition) {
+        return minPosition(leaderPosition, false);
     }
 
-    /** The last event that all needed replicas have on disk. @param own the leader's */
-    MessageId durable(MessageId own) {
-        return least(own, true);
+    /** The last event that all needed replicas have on disk. @param leaderPosition the leader's */
+    MessageId minDurable(MessageId leaderPosition) {
+        return minPosition(leaderPosition, true);
     }
 
-    private MessageId least(MessageId own, boolean isOnDisk) {
-        MessageId least = own;
-        int behind = 0;
+    private MessageId minPosition(MessageId leaderPosition, boolean isOnDisk) {
+        MessageId min = leaderPosition;
+        int behindCount = 0;
         List<ReplicaSet.Replica> replicas = placement.replicas();
-        for (int at = 0; at < replicas.size(); at++) {
-            int node = replicas.get(at).node();
-            if (node == self || !isNeeded(node)) {
+        for (int i = 0; i < replicas.size(); i++) {
+            int node = replicas.get(i).node();
+            if (node == localNode || !isNeeded(node)) {
                 continue;
             }
             MirrorSession session = sessions.get(node);
-            MessageId its = session == null || !session.isStreaming()
+            MessageId mirrorPosition = session == null || !session.isStreaming()
                     ? MessageId.ZERO
                     : isOnDisk ? session.durable : session.received;
-            if (its.compareTo(least) < 0) {
-                behind++;
-                if (rules.has(ProtocolRule.COMMIT_NEEDS_ALL) || 2 * behind >= replicas.size()) {
-                    least = its;
+            if (mirrorPosition.compareTo(min) < 0) {
+                behindCount++;
+                if (rules.isEnabled(ProtocolRule.COMMIT_NEEDS_ALL) || 2 * behindCount >= replicas.size()) {
+                    min = mirrorPosition;
                 }
             }
         }
-        return least;
+        return min;
     }
 
     /** Notes the last event of the log at this time. */
-    void sample(long now, MessageId end, long deadline) {
-        if (samples.isEmpty() || now - samples.getLast().time() >= deadline / SAMPLES) {
+    void sample(long now, MessageId end, long deadlineNanos) {
+        if (samples.isEmpty() || now - samples.getLast().time() >= deadlineNanos / SAMPLES_PER_DEADLINE) {
             samples.add(new Sample(now, end));
         }
-        while (samples.size() > 1 && now - second().time() >= deadline) {
+        while (samples.size() > 1 && now - secondSample().time() >= deadlineNanos) {
             samples.removeFirst();
         }
     }
 
-    private Sample second() {
-        var each = samples.iterator();
-        each.next();
-        return each.next();
+    private Sample secondSample() {
+        var iterator = samples.iterator();
+        iterator.next();
+        return iterator.next();
     }
 
     /**
      * Whether a needed mirror has left an event unanswered for longer than the deadline. Without an unanswered event
      * silence is no fault.
      *
-     * @param isWaiting whether anything waits for a commit
+     * @param hasPendingCommit whether anything waits for a commit
      */
-    boolean isLate(int node, long now, long deadline, boolean isWaiting) {
+    boolean isLate(int node, long now, long deadlineNanos, boolean hasPendingCommit) {
         MirrorSession session = sessions.get(node);
         if (session == null || !session.isStreaming()) {
-            long since = absentSince.computeIfAbsent(node, absent -> now);
-            return isWaiting && now - since >= deadline;
+            long since = absentSince.computeIfAbsent(node, key -> now);
+            return hasPendingCommit && now - since >= deadlineNanos;
         }
         Sample oldest = samples.peekFirst();
         boolean isBehind = oldest != null
-                && now - oldest.time() >= deadline
+                && now - oldest.time() >= deadlineNanos
                 && (session.received.compareTo(oldest.end()) < 0 || session.durable.compareTo(oldest.end()) < 0);
         if (!isBehind) {
             session.hasCaughtUp = true;
@@ -199,12 +201,12 @@ final class InSyncSet {
             return false;
         }
         // After a new session the mirror has the whole deadline to catch up.
-        return session.hasCaughtUp || now - behindSince.computeIfAbsent(node, behind -> now) >= deadline;
+        return session.hasCaughtUp || now - behindSince.computeIfAbsent(node, key -> now) >= deadlineNanos;
     }
 
-    void shrinkProposed(int node) {
-        if (!rules.has(ProtocolRule.SHRINK_COUNTS_WHEN_APPLIED)) {
-            assumedGone.add(node);
+    void onShrinkProposed(int node) {
+        if (!rules.isEnabled(ProtocolRule.SHRINK_COUNTS_WHEN_APPLIED)) {
+            assumedRemoved.add(node);
         }
     }
 }

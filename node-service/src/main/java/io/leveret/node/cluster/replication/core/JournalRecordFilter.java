@@ -14,7 +14,7 @@ final class JournalRecordFilter {
     private JournalRecordFilter() {}
 
     /** Whether a record is journalled. */
-    static boolean isLasting(ReplicaRecord record) {
+    static boolean shouldJournal(ReplicaRecord record) {
         if (record instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published published) {
             return published.message().isPersistent();
         }
@@ -34,28 +34,28 @@ final class JournalRecordFilter {
      *
      * @return the record to journal before the event; null if there is no such publish
      */
-    static ReplicaRecord.@Nullable SettledTransients settledTransients(TailEvent event, DedupeTables dedupe) {
-        List<ReplicaRecord.SettledTransients.Publish> settled = new ArrayList<>();
-        IdRangeSet paged = new IdRangeSet();
+    static ReplicaRecord.@Nullable SettledTransients collectSettledTransients(TailEvent event, DedupeTables dedupe) {
+        List<ReplicaRecord.SettledTransients.Publish> publishes = new ArrayList<>();
+        IdRangeSet pagedOutIds = new IdRangeSet();
         for (LiveMessage each : event.removed) {
             Message message = each.message();
-            PublishId origin = message == null || each.isPersistent() ? null : message.origin();
+            PublishId publishId = message == null || each.isPersistent() ? null : message.origin();
             if (message == null && !each.isPersistent() && each.hasOrigin()) {
-                paged.add(each.id());
-            } else if (origin != null) {
-                boolean isResent = each.id().equals(dedupe.resent(origin));
-                if (isResent || each.id().equals(dedupe.held(origin))) {
-                    settled.add(new ReplicaRecord.SettledTransients.Publish(origin, each.id(), isResent));
+                pagedOutIds.add(each.id());
+            } else if (publishId != null) {
+                boolean isResent = each.id().equals(dedupe.resentId(publishId));
+                if (isResent || each.id().equals(dedupe.acceptedId(publishId))) {
+                    publishes.add(new ReplicaRecord.SettledTransients.Publish(publishId, each.id(), isResent));
                 }
             }
         }
-        if (!paged.isEmpty()) {
+        if (!pagedOutIds.isEmpty()) {
             // Memory was short, and the message left it with its origin. The dedupe tables still have the origin.
             dedupe.forEachPublish(
-                    paged,
-                    (origin, id) -> settled.add(
-                            new ReplicaRecord.SettledTransients.Publish(origin, id, id.equals(dedupe.resent(origin)))));
+                    pagedOutIds,
+                    (publishId, id) -> publishes.add(new ReplicaRecord.SettledTransients.Publish(
+                            publishId, id, id.equals(dedupe.resentId(publishId)))));
         }
-        return settled.isEmpty() ? null : new ReplicaRecord.SettledTransients(settled);
+        return publishes.isEmpty() ? null : new ReplicaRecord.SettledTransients(publishes);
     }
 }

@@ -33,32 +33,32 @@ import org.jspecify.annotations.Nullable;
  * #tick}. Bounds: one comparison and one backfill for each mirror at a time; the tail as in {@link ReplicaState}.
  */
 public final class LeaderCore implements QueueLog {
-    private final int self;
+    private final int localNode;
     private final long epoch;
     private final Handover handover;
     private final LeaderLog log;
-    private final PublishDeduplicator arrivals;
+    private final PublishDeduplicator publishDedupe;
     private final ReplicaState state;
     private final LeaderOutput output;
-    private final MetadataProposals metadata;
+    private final MetadataProposals proposals;
     private final ProtocolRules rules;
     private final InSyncSet inSync;
     private final AwaitedJoins awaitedJoins;
-    private final Reconciliation mirrors;
-    private final PendingConfirms byReceived = new PendingConfirms();
-    private final PendingConfirms byDurable = new PendingConfirms();
-    private final Map<ChannelKey, OriginChannel> origins = new HashMap<>();
-    private final DeadLetterSources sources;
+    private final Reconciliation reconciliation;
+    private final PendingConfirms awaitingReceipt = new PendingConfirms();
+    private final PendingConfirms awaitingFsync = new PendingConfirms();
+    private final Map<ChannelKey, OriginChannel> channels = new HashMap<>();
+    private final DeadLetterSources deadLetterSources;
     private final Consumer<Event> onCommitted;
 
     private LeaderSettings settings;
     /** How many replicas must be in sync for a confirm. */
-    private int inSyncNeeded;
+    private int requiredInSync;
 
-    private @Nullable OriginChannel latest;
-    private @Nullable MirrorLagDetector lag;
-    private boolean isRefusing;
-    private boolean isHoldingTransient;
+    private @Nullable OriginChannel cachedChannel;
+    private @Nullable MirrorLagDetector lagDetector;
+    private boolean isRefusingPublishes;
+    private boolean isDelayingTransientConfirms;
 
     /**
      * @param state this node's replica, which this core owns while it leads
@@ -69,8 +69,8 @@ public final class LeaderCore implements QueueLog {
             ReplicaSet placement,
             LeaderSettings settings,
             LeaderOutput output,
-            MetadataProposals metadata) {
-        this(state, placement, settings, output, metadata, ProtocolRules.ALL);
+            MetadataProposals proposals) {
+        this(state, placement, settings, output, proposals, ProtocolRules.ALL);
     }
 
     LeaderCore(
@@ -78,26 +78,26 @@ public final class LeaderCore implements QueueLog {
             ReplicaSet placement,
             LeaderSettings settings,
             LeaderOutput output,
-            MetadataProposals metadata,
+            MetadataProposals proposals,
             ProtocolRules rules) {
-        this.self = placement.leader();
+        this.localNode = placement.leader();
         this.epoch = placement.epoch();
         this.handover = Handover.of(state, placement);
         this.state = state;
         this.settings = settings;
-        this.inSyncNeeded = settings.inSyncMin();
+        this.requiredInSync = settings.minInSync();
         this.output = output;
-        this.metadata = metadata;
+        this.proposals = proposals;
         this.rules = rules;
-        this.inSync = new InSyncSet(self, placement, rules);
+        this.inSync = new InSyncSet(localNode, placement, rules);
         this.awaitedJoins = new AwaitedJoins(inSync);
-        awaitedJoins.update(inSyncNeeded);
+        awaitedJoins.update(requiredInSync);
         this.log = new LeaderLog(state, inSync, output, rules);
-        this.arrivals = new PublishDeduplicator(log, output, handover.orderlySince(), rules);
-        this.mirrors = new Reconciliation(log, inSync, settings, output, metadata, rules);
-        this.sources = new DeadLetterSources(log, output);
-        this.onCommitted = mirrors::committed;
-        state.left.placement(placement);
+        this.publishDedupe = new PublishDeduplicator(log, output, handover.plannedSinceEpoch(), rules);
+        this.reconciliation = new Reconciliation(log, inSync, settings, output, proposals, rules);
+        this.deadLetterSources = new DeadLetterSources(log, output);
+        this.onCommitted = reconciliation::onCommitted;
+        state.autoResyncMirrors.update(placement);
     }
 
     /** Begins the leadership. Call it first, as soon as {@link LeaderOutput#accept} can take messages. */
@@ -106,20 +106,20 @@ public final class LeaderCore implements QueueLog {
             throw new IllegalStateException("epoch " + epoch + " was led before: " + state.end());
         }
         ReplicaSet placement = inSync.placement();
-        if (handover.isSyncWanted()) {
-            mirrors.synchronise(true);
+        if (handover.isSyncRequested()) {
+            reconciliation.setSynchronising(true);
         }
-        if (placement.hasAbandoned() && state.dedupe().frozenEpoch() < placement.lossyEpoch()) {
-            IdRangeSet duplicates =
-                    state.dedupe().duplicates(state.known(), state.queue().live()::contains);
-            log.put(new ReplicaRecord.Freeze(log.nextId(), placement.lossyEpoch()));
+        if (placement.hasAbandoned() && state.dedupeTables().frozenEpoch() < placement.lossyEpoch()) {
+            IdRangeSet duplicates = state.dedupeTables()
+                    .findDuplicates(state.knownIds(), state.queue().live()::contains);
+            log.appendEvent(new ReplicaRecord.Freeze(log.nextId(), placement.lossyEpoch()));
             if (!duplicates.isEmpty()) {
                 log.settleDuplicates(duplicates);
             }
         }
-        closeFormerChannels();
+        closeStaleChannels();
         if (!placement.isOpened()) {
-            metadata.proposeOpen(epoch);
+            proposals.proposeOpen(epoch);
         }
         advance();
     }
@@ -139,7 +139,7 @@ public final class LeaderCore implements QueueLog {
     }
 
     /** Whether every event is committed and on every needed disk. Then the leadership can be given away. */
-    public boolean isQuiet() {
+    public boolean isQuiescent() {
         return log.committed().equals(state.end()) && log.durable().equals(state.end());
     }
 
@@ -159,7 +159,7 @@ public final class LeaderCore implements QueueLog {
     public MessageId append(QueueEvent event) {
         MessageId id = log.append(event);
         if (event instanceof QueueEvent.Purged) {
-            sources.forgetRestores();
+            deadLetterSources.resetRestores();
         }
         return id;
     }
@@ -167,22 +167,22 @@ public final class LeaderCore implements QueueLog {
     // ---- origins
 
     /** Takes a message of an origin on this node or another. */
-    public void received(OriginMessage.ToLeader message) {
+    public void onMessage(OriginMessage.ToLeader message) {
         if (message.epoch() != epoch) {
-            output.notLeader(message.channel(), message.epoch(), message.session());
-        } else if (isRefusing) {
+            output.sendNotLeader(message.channel(), message.epoch(), message.session());
+        } else if (isRefusingPublishes) {
             refuse(message);
         } else if (message instanceof OriginMessage.Publish publish) {
-            publish(settings.isQuorum() ? publish.persistent() : publish);
+            handlePublish(settings.isQuorum() ? publish.asPersistent() : publish);
         } else if (message instanceof OriginMessage.Open open) {
-            open(open);
+            handleOpen(open);
         } else if (message instanceof OriginMessage.Settle settle) {
-            settle(settle);
+            handleSettle(settle);
         } else if (message instanceof OriginMessage.Close close) {
-            close(close);
+            handleClose(close);
         } else if (message instanceof OriginMessage.DeadLettersSettled settled) {
-            if (channel(settled.channel(), settled.session()) != null) {
-                sources.settled(settled);
+            if (findChannel(settled.channel(), settled.session()) != null) {
+                deadLetterSources.onDeadLettersSettled(settled);
             }
         }
     }
@@ -193,83 +193,83 @@ public final class LeaderCore implements QueueLog {
      */
     public void refuse(OriginMessage.ToLeader message) {
         ChannelKey key = message.channel();
-        OriginChannel channel = origins.get(key);
+        OriginChannel channel = channels.get(key);
         if (channel != null && channel.session == message.session()) {
-            channel.session = OriginChannel.NONE;
+            channel.session = OriginChannel.NO_SESSION;
         }
-        output.notLeader(key, message.epoch(), message.session());
+        output.sendNotLeader(key, message.epoch(), message.session());
     }
 
-    private void open(OriginMessage.Open open) {
-        if (isOfFormerBoot(open.channel())) {
+    private void handleOpen(OriginMessage.Open open) {
+        if (isFromEarlierBoot(open.channel())) {
             return;
         }
         if (open.source() != 0) {
-            latest = null;
-            if (rules.has(ProtocolRule.FORMER_SOURCES_ARE_REFUSED) && !sources.admit(open, origins)) {
+            cachedChannel = null;
+            if (rules.isEnabled(ProtocolRule.FORMER_SOURCES_ARE_REFUSED) && !deadLetterSources.admit(open, channels)) {
                 return;
             }
         }
-        OriginChannel channel = origins.computeIfAbsent(open.channel(), OriginChannel::new);
+        OriginChannel channel = channels.computeIfAbsent(open.channel(), OriginChannel::new);
         if (open.session() > channel.session) {
             channel.session = open.session();
-            channel.lastArrived = 0;
+            channel.lastReceivedNumber = 0;
             channel.source = open.source();
             channel.sourceEpoch = open.sourceEpoch();
         }
     }
 
-    private @Nullable OriginChannel channel(ChannelKey key, long session) {
-        OriginChannel channel = latest;
+    private @Nullable OriginChannel findChannel(ChannelKey key, long session) {
+        OriginChannel channel = cachedChannel;
         if (channel == null || !channel.key.equals(key)) {
-            channel = origins.get(key);
-            latest = channel;
+            channel = channels.get(key);
+            cachedChannel = channel;
         }
-        if (!rules.has(ProtocolRule.PUBLISH_NEEDS_SESSION)) {
-            channel = origins.computeIfAbsent(key, OriginChannel::new);
+        if (!rules.isEnabled(ProtocolRule.PUBLISH_NEEDS_SESSION)) {
+            channel = channels.computeIfAbsent(key, OriginChannel::new);
             channel.session = session;
         }
         return channel != null && channel.session == session ? channel : null;
     }
 
-    private void publish(OriginMessage.Publish publish) {
+    private void handlePublish(OriginMessage.Publish publish) {
         ChannelKey key = publish.channel();
-        OriginChannel channel = channel(key, publish.session());
+        OriginChannel channel = findChannel(key, publish.session());
         if (channel == null) {
             refuse(publish);
             return;
         }
         long number = publish.number();
-        long before = channel.lastArrived;
-        channel.lastArrived = number;
+        long previousNumber = channel.lastReceivedNumber;
+        channel.lastReceivedNumber = number;
         boolean isPersistent = publish.message().isPersistent() && state.isDurable();
-        MessageId point = arrivals.take(publish, channel);
-        if (point == null) {
-            output.answer(key, number, number, false);
-        } else if (isPersistent && rules.has(ProtocolRule.PERSISTENT_WAITS_FOR_DISK)) {
-            byDurable.add(point, channel, number, before);
+        MessageId awaitedEvent = publishDedupe.process(publish, channel);
+        if (awaitedEvent == null) {
+            output.sendResult(key, number, number, false);
+        } else if (isPersistent && rules.isEnabled(ProtocolRule.PERSISTENT_WAITS_FOR_DISK)) {
+            awaitingFsync.add(awaitedEvent, channel, number, previousNumber);
         } else {
-            byReceived.add(point, channel, number, before);
+            awaitingReceipt.add(awaitedEvent, channel, number, previousNumber);
         }
     }
 
     /** Settles the messages that a transaction has acked. */
-    private void settle(OriginMessage.Settle settle) {
-        OriginChannel channel = channel(settle.channel(), settle.session());
+    private void handleSettle(OriginMessage.Settle settle) {
+        OriginChannel channel = findChannel(settle.channel(), settle.session());
         if (channel == null) {
             refuse(settle);
             return;
         }
-        long before = channel.lastArrived;
-        channel.lastArrived = settle.number();
-        boolean isKnown = mayConfirm(settle.ids());
+        long previousNumber = channel.lastReceivedNumber;
+        channel.lastReceivedNumber = settle.number();
+        boolean isKnown = canConfirmAcks(settle.ids());
         output.settle(settle.ids());
-        if (!isKnown && rules.has(ProtocolRule.TX_ACKS_OF_UNKNOWN_ARE_REFUSED)) {
-            output.answer(channel.key, settle.number(), settle.number(), false);
-        } else if (rules.has(ProtocolRule.TX_ACKS_WAIT_FOR_DISK)) {
-            byDurable.add(state.end(), channel, settle.number(), before);
+        if (!isKnown && rules.isEnabled(ProtocolRule.TX_ACKS_OF_UNKNOWN_ARE_REFUSED)) {
+            output.sendResult(channel.key, settle.number(), settle.number(), false);
+        } else if (rules.isEnabled(ProtocolRule.TX_ACKS_WAIT_FOR_DISK)) {
+            awaitingFsync.add(state.end(), channel, settle.number(), previousNumber);
         } else {
-            output.answer(channel.key, settle.number(), settle.number(), true);
+            output.sendResult(channel.key, settle.number(), settle.number(), true);
         }
     }
 
@@ -279,54 +279,54 @@ public final class LeaderCore implements QueueLog {
      * and the message comes back under another id. The same holds for ids that are known only from another replica or
      * by a later purge.
      */
-    private boolean mayConfirm(IdRangeSet ids) {
-        boolean[] isSure = {
-            ids.minus(state.known()).isEmpty()
-                    && ids.intersection(state.dedupe().copies()).isEmpty()
+    private boolean canConfirmAcks(IdRangeSet ids) {
+        boolean[] isSafe = {
+            ids.minus(state.knownIds()).isEmpty()
+                    && ids.intersection(state.dedupeTables().duplicateIds()).isEmpty()
         };
-        ids.forEachRun((fromEpoch, fromIndex, toEpoch, toIndex) -> {
-            MessageId from =
-                    new MessageId(fromEpoch, Math.max(fromIndex, state.ends().of(fromEpoch) + 1));
+        ids.forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> {
+            MessageId from = new MessageId(
+                    fromEpoch, Math.max(fromIndex, state.epochEnds().lastIndex(fromEpoch) + 1));
             MessageId to = new MessageId(toEpoch, toIndex);
             if (from.compareTo(to) <= 0) {
-                isSure[0] &= IdRangeSet.range(from, to)
+                isSafe[0] &= IdRangeSet.range(from, to)
                         .minus(state.liveIds(from, to))
                         .isEmpty();
             }
         });
-        return isSure[0];
+        return isSafe[0];
     }
 
-    private void close(OriginMessage.Close close) {
-        OriginChannel channel = channel(close.channel(), close.session());
+    private void handleClose(OriginMessage.Close close) {
+        OriginChannel channel = findChannel(close.channel(), close.session());
         if (channel == null) {
             refuse(close);
             return;
         }
-        DedupeChannel table = state.dedupe().channel(close.channel());
+        DedupeChannel table = state.dedupeTables().channel(close.channel());
         if (table != null && !table.isClosed) {
-            log.put(new ReplicaRecord.ChannelClosed(log.nextId(), close.channel(), false));
+            log.appendEvent(new ReplicaRecord.ChannelClosed(log.nextId(), close.channel(), false));
         }
-        byReceived.add(state.end(), channel, close.number(), channel.lastArrived);
-        channel.lastArrived = close.number();
-        origins.remove(channel.key);
-        latest = null;
+        awaitingReceipt.add(state.end(), channel, close.number(), channel.lastReceivedNumber);
+        channel.lastReceivedNumber = close.number();
+        channels.remove(channel.key);
+        cachedChannel = null;
     }
 
     /** Closes the channels of nodes that have restarted: their publishes are never sent again. */
-    private void closeFormerChannels() {
-        origins.keySet().removeIf(this::isOfFormerBoot);
-        latest = null;
-        List<ChannelKey> former = new ArrayList<>();
-        state.dedupe().forEachOpen(key -> {
-            if (isOfFormerBoot(key)) {
-                former.add(key);
+    private void closeStaleChannels() {
+        channels.keySet().removeIf(this::isFromEarlierBoot);
+        cachedChannel = null;
+        List<ChannelKey> staleChannels = new ArrayList<>();
+        state.dedupeTables().forEachOpenChannel(key -> {
+            if (isFromEarlierBoot(key)) {
+                staleChannels.add(key);
             }
         });
-        former.forEach(key -> log.put(new ReplicaRecord.ChannelClosed(log.nextId(), key, true)));
+        staleChannels.forEach(key -> log.appendEvent(new ReplicaRecord.ChannelClosed(log.nextId(), key, true)));
     }
 
-    private boolean isOfFormerBoot(ChannelKey key) {
+    private boolean isFromEarlierBoot(ChannelKey key) {
         return inSync.placement().boots().getOrDefault(key.node(), 0L) > key.boot();
     }
 
@@ -337,23 +337,23 @@ public final class LeaderCore implements QueueLog {
      *
      * @return false if this leadership is over; then the core must not be used any more
      */
-    public boolean placement(ReplicaSet next) {
-        state.left.placement(next);
-        if (next.epoch() > epoch || next.leader() != self) {
+    public boolean updatePlacement(ReplicaSet newPlacement) {
+        state.autoResyncMirrors.update(newPlacement);
+        if (newPlacement.epoch() > epoch || newPlacement.leader() != localNode) {
             return false;
         }
-        boolean hasNewBoots = !next.boots().equals(inSync.placement().boots());
-        inSync.placement(next);
-        countNeeded();
+        boolean hasNewBoots = !newPlacement.boots().equals(inSync.placement().boots());
+        inSync.updatePlacement(newPlacement);
+        updateRequiredInSync();
         if (hasNewBoots) {
-            closeFormerChannels();
+            closeStaleChannels();
         }
         return true;
     }
 
     /** While the vhost has a copy in another cluster, a purge says nothing about unknown ids. */
-    public void copiedWhile(BooleanSupplier condition) {
-        log.copiedWhile(condition);
+    public void setReplicatedCheck(BooleanSupplier isReplicated) {
+        log.setReplicatedCheck(isReplicated);
     }
 
     /** Settles a message that no replica can read. A passive cluster sets its copy aside. */
@@ -362,138 +362,142 @@ public final class LeaderCore implements QueueLog {
     }
 
     /** Takes the settings of a changed policy or configuration. */
-    public void configure(LeaderSettings next) {
-        mirrors.configure(next);
-        settings = next;
-        countNeeded();
+    public void configure(LeaderSettings newSettings) {
+        reconciliation.configure(newSettings);
+        settings = newSettings;
+        updateRequiredInSync();
     }
 
     /**
      * The majority of a quorum queue grows with the cluster, but only as its new replicas come into sync. Otherwise it would
      * refuse publishes while they copy its backlog.
      */
-    private void countNeeded() {
-        int reached = Math.max(inSyncNeeded, inSync.placement().inSyncCount());
-        inSyncNeeded = settings.isQuorum() ? Math.min(settings.inSyncMin(), reached) : settings.inSyncMin();
-        awaitedJoins.update(inSyncNeeded);
+    private void updateRequiredInSync() {
+        int reachedCount = Math.max(requiredInSync, inSync.placement().inSyncCount());
+        requiredInSync = settings.isQuorum() ? Math.min(settings.minInSync(), reachedCount) : settings.minInSync();
+        awaitedJoins.update(requiredInSync);
     }
 
     /** Proposes what is due, and looks for late mirrors. Call it about ten times within the mirror deadline. */
     public void tick(long nowNanos) {
         ReplicaSet placement = inSync.placement();
         if (!placement.isOpened()) {
-            metadata.proposeOpen(epoch);
+            proposals.proposeOpen(epoch);
         }
         long deadline = mirrorDeadlineNanos();
         inSync.sample(nowNanos, state.end(), deadline);
         awaitedJoins.tick(nowNanos, settings.mirrorDeadlineNanos());
-        boolean isWaiting = isWaiting();
-        for (ReplicaSet.Replica each : placement.replicas()) {
-            if (each.node() != self && each.isInSync() && inSync.isLate(each.node(), nowNanos, deadline, isWaiting)) {
-                proposeShrink(each.node());
+        boolean hasPendingCommit = hasPendingCommit();
+        for (ReplicaSet.Replica replica : placement.replicas()) {
+            if (replica.node() != localNode
+                    && replica.isInSync()
+                    && inSync.isLate(replica.node(), nowNanos, deadline, hasPendingCommit)) {
+                proposeShrink(replica.node());
             }
         }
-        mirrors.tick();
-        mirrors.thaw();
-        sources.forgetDeleted();
+        reconciliation.tick();
+        reconciliation.maybeThaw();
+        deadLetterSources.removeDeletedSources();
         advance();
     }
 
     /** The configured deadline, or longer while a very large message is on its way to a mirror's node. */
     public long mirrorDeadlineNanos() {
         long deadline = settings.mirrorDeadlineNanos();
-        for (MirrorSession each : inSync.streams()) {
-            deadline = Math.max(deadline, output.backlogNanos(each.node()));
+        for (MirrorSession session : inSync.streamingSessions()) {
+            deadline = Math.max(deadline, output.backlogNanos(session.node()));
         }
         return deadline;
     }
 
     /** Proposes that a late mirror leaves the in-sync set, if it is in it. */
     public void proposeShrink(int node) {
-        if (node != self && inSync.placement().isInSync(node)) {
-            metadata.proposeShrink(node, epoch);
-            inSync.shrinkProposed(node);
+        if (node != localNode && inSync.placement().isInSync(node)) {
+            proposals.proposeShrink(node, epoch);
+            inSync.onShrinkProposed(node);
         }
     }
 
     /** From now on lagging mirrors are evicted before their deadline. */
-    public void evictBy(MirrorEviction eviction) {
-        MirrorLagDetector watch = new MirrorLagDetector(inSync, eviction);
-        lag = watch;
-        mirrors.holdBack(session -> inSync.placement().inSyncCount() >= kept() && watch.isHeldBack(session));
+    public void enableEviction(MirrorEviction eviction) {
+        MirrorLagDetector detector = new MirrorLagDetector(inSync, eviction);
+        lagDetector = detector;
+        reconciliation.blockJoinsWhile(session ->
+                inSync.placement().inSyncCount() >= minInSyncAfterEviction() && detector.isInBackoff(session));
     }
 
-    private int kept() {
-        return MirroringPolicy.keptByEviction(settings.inSyncMin());
+    private int minInSyncAfterEviction() {
+        return MirroringPolicy.keptByEviction(settings.minInSync());
     }
 
     /** Whether something waits for a commit, and a mirror could be spared. Then {@link #checkLag} is due. */
-    public boolean mayLag() {
-        return lag != null && isWaiting() && inSync.placement().inSyncCount() > kept();
+    public boolean needsLagCheck() {
+        return lagDetector != null && hasPendingCommit() && inSync.placement().inSyncCount() > minInSyncAfterEviction();
     }
 
-    /** Compares the mirrors with each other. Call it every {@link MirrorEviction#checkNanos} while {@link #mayLag}. */
+    /** Compares the mirrors with each other. Call it every {@link MirrorEviction#checkIntervalNanos} while {@link #needsLagCheck}. */
     public void checkLag() {
-        if (lag != null && mayLag()) {
-            lag.check(new MirrorLagDetector.Progress(state.end(), state.durableEnd()), kept());
-        } else if (lag != null) {
-            lag.clear();
+        if (lagDetector != null && needsLagCheck()) {
+            lagDetector.check(
+                    new MirrorLagDetector.Progress(state.end(), state.durableEnd()), minInSyncAfterEviction());
+        } else if (lagDetector != null) {
+            lagDetector.clear();
         }
     }
 
-    private boolean isWaiting() {
-        return state.tailEvents() > 0 || !byDurable.isEmpty() || !byReceived.isEmpty();
+    private boolean hasPendingCommit() {
+        return state.tailSize() > 0 || !awaitingFsync.isEmpty() || !awaitingReceipt.isEmpty();
     }
 
     /** Whether nothing waits for a commit, a mirror or the metadata, so that a tick has nothing urgent to do. */
     public boolean isIdle() {
         ReplicaSet placement = inSync.placement();
         return placement.isOpened()
-                && !isWaiting()
+                && !hasPendingCommit()
                 && inSync.sessions().stream()
-                        .allMatch(each -> placement.isInSync(each.node()) && each.durable.equals(state.end()));
+                        .allMatch(session -> placement.isInSync(session.node()) && session.durable.equals(state.end()));
     }
 
     /**
      * Announces a planned move, or takes the announcement back.
      *
-     * @param isBegun false: takes it back
+     * @param isStart false: takes it back
      * @param delivered the messages in the queue that were delivered
      * @return the event
      */
-    MessageId announceMove(boolean isBegun, IdRangeSet delivered) {
+    MessageId announceMove(boolean isStart, IdRangeSet delivered) {
         MessageId id = log.nextId();
-        log.put(new ReplicaRecord.MoveAnnounced(
-                id, isBegun, handover.orderlySince(), mirrors.isSyncWanted(), delivered));
+        log.appendEvent(new ReplicaRecord.MoveAnnounced(
+                id, isStart, handover.plannedSinceEpoch(), reconciliation.isSyncRequested(), delivered));
         return id;
     }
 
     /** Refuses new publishes, or takes them again. Their origins keep what is refused. */
-    public void refusePublishes(boolean isRefusingNow) {
-        isRefusing = isRefusingNow;
+    public void setRefusingPublishes(boolean refusing) {
+        isRefusingPublishes = refusing;
     }
 
     /** Holds back the answers that do not wait for the disk, which slows their publishers down. */
-    public void holdTransientAnswers(boolean isHolding) {
-        isHoldingTransient = isHolding;
+    public void setDelayTransientConfirms(boolean delay) {
+        isDelayingTransientConfirms = delay;
     }
 
-    public boolean isRefusing() {
-        return isRefusing;
+    public boolean isRefusingPublishes() {
+        return isRefusingPublishes;
     }
 
     // ---- mirrors
 
     /** Takes a message of a mirror. */
-    public void received(int node, ReplicaMessage.ToLeader message) {
+    public void onMessage(int node, ReplicaMessage.ToLeader message) {
         if (message.epoch() == epoch) {
-            mirrors.received(node, message);
+            reconciliation.onMessage(node, message);
         }
     }
 
     /** The connection to a mirror ended, and its session with it. */
-    public void disconnected(int node) {
-        if (rules.has(ProtocolRule.SESSION_ENDS_WITH_CONNECTION)) {
+    public void onDisconnected(int node) {
+        if (rules.isEnabled(ProtocolRule.SESSION_ENDS_WITH_CONNECTION)) {
             inSync.close(node);
         }
     }
@@ -507,27 +511,27 @@ public final class LeaderCore implements QueueLog {
     }
 
     /** Takes the result of {@link LeaderOutput#readForBackfill}: the messages that could be read, in any order. */
-    public void bodiesRead(MirrorSession session, List<MessageCopy> copies) {
-        mirrors.bodiesRead(session, copies);
+    public void onBodiesRead(MirrorSession session, List<MessageCopy> copies) {
+        reconciliation.onBodiesRead(session, copies);
     }
 
     /** Withdraws a {@link LeaderOutput#readForBackfill} that had to wait, and chooses its messages again. */
     public void resumeBackfill(MirrorSession session) {
-        mirrors.resumeBackfill(session);
+        reconciliation.resumeBackfill(session);
     }
 
     /** sync_queue: sends mirrors the messages that they lack. */
     public void synchronise() {
-        if (lag != null) {
-            lag.endBackOffs();
+        if (lagDetector != null) {
+            lagDetector.endBackoffs();
         }
-        mirrors.synchronise(true);
+        reconciliation.setSynchronising(true);
     }
 
     /** cancel_sync_queue: stops sending. Mirrors keep the messages that they have got. */
     public void cancelSynchronise() {
-        state.left.forget();
-        mirrors.synchronise(false);
+        state.autoResyncMirrors.clear();
+        reconciliation.setSynchronising(false);
     }
 
     /** The mirrors that have a session. */
@@ -559,22 +563,22 @@ public final class LeaderCore implements QueueLog {
     /** Finds out how far the log is committed, and answers the publishes that waited for it. */
     public void advance() {
         ReplicaSet placement = inSync.placement();
-        if (placement.epoch() != epoch || (!placement.isOpened() && rules.has(ProtocolRule.COMMIT_NEEDS_OPEN))) {
+        if (placement.epoch() != epoch || (!placement.isOpened() && rules.isEnabled(ProtocolRule.COMMIT_NEEDS_OPEN))) {
             return;
         }
         boolean hasAdvanced = log.advance(onCommitted);
-        boolean isEnough = placement.inSyncCount() >= inSyncNeeded;
+        boolean hasEnoughInSync = placement.inSyncCount() >= requiredInSync;
         // A back-off must not cause nacks.
-        boolean isJoinAwaited = !isEnough && lag != null && awaitedJoins.canReach(inSyncNeeded);
-        if (!isJoinAwaited && (!byReceived.isEmpty() || !byDurable.isEmpty())) {
-            if (!isHoldingTransient) {
-                byReceived.release(log.committed(), isEnough, output);
+        boolean isJoinAwaited = !hasEnoughInSync && lagDetector != null && awaitedJoins.canReach(requiredInSync);
+        if (!isJoinAwaited && (!awaitingReceipt.isEmpty() || !awaitingFsync.isEmpty())) {
+            if (!isDelayingTransientConfirms) {
+                awaitingReceipt.completeUpTo(log.committed(), hasEnoughInSync, output);
             }
-            byDurable.release(log.durable(), isEnough, output);
+            awaitingFsync.completeUpTo(log.durable(), hasEnoughInSync, output);
         }
-        if (hasAdvanced && !inSync.streams().isEmpty()) {
-            output.committed(inSync.streams());
+        if (hasAdvanced && !inSync.streamingSessions().isEmpty()) {
+            output.onCommitted(inSync.streamingSessions());
         }
-        mirrors.proposeJoins();
+        reconciliation.proposeJoins();
     }
 }

@@ -20,10 +20,10 @@ public final class LeaderLog implements QueueLog {
     private final ReplicaState state;
     private final InSyncSet inSync;
     private final LeaderOutput output;
-    private final IdRangeSet corrupt = new IdRangeSet();
-    private Consumer<TailEvent> watcher = event -> {};
-    private BooleanSupplier isCopied = () -> false;
-    private long index;
+    private final IdRangeSet corruptIds = new IdRangeSet();
+    private Consumer<TailEvent> eventListener = event -> {};
+    private BooleanSupplier isReplicated = () -> false;
+    private long lastIndex;
     private MessageId committed = MessageId.ZERO;
     private MessageId durable = MessageId.ZERO;
 
@@ -33,7 +33,7 @@ public final class LeaderLog implements QueueLog {
         this.state = state;
         this.inSync = inSync;
         this.output = output;
-        if (!rules.has(ProtocolRule.OLD_ANSWERS_ARE_VOID)) {
+        if (!rules.isEnabled(ProtocolRule.OLD_ANSWERS_ARE_VOID)) {
             committed = state.end();
             durable = state.end();
         }
@@ -62,54 +62,54 @@ public final class LeaderLog implements QueueLog {
     public MessageId append(QueueEvent event) {
         MessageId id = nextId();
         if (event instanceof QueueEvent.Purged purged) {
-            IdRangeSet kept = state.liveIds(MessageId.ZERO, id).minus(purged.ids());
-            if (isCopied.getAsBoolean()) {
+            IdRangeSet excludedIds = state.liveIds(MessageId.ZERO, id).minus(purged.ids());
+            if (isReplicated.getAsBoolean()) {
                 // Another cluster may have the only copies of these.
-                kept.addAll(IdRangeSet.range(MessageId.ZERO, new MessageId(epoch, 0))
-                        .minus(state.known()));
+                excludedIds.addAll(IdRangeSet.range(MessageId.ZERO, new MessageId(epoch, 0))
+                        .minus(state.knownIds()));
             }
-            put(new ReplicaRecord.Purged(id, purged, kept));
+            appendEvent(new ReplicaRecord.Purged(id, purged, excludedIds));
         } else {
-            put(new ReplicaRecord.Queued(id, event));
+            appendEvent(new ReplicaRecord.Queued(id, event));
         }
         return id;
     }
 
-    /** The id of the next event. Each id must be {@link #put} before the next one is taken. */
+    /** The id of the next event. Each id must be {@link #appendEvent} before the next one is taken. */
     public MessageId nextId() {
-        return new MessageId(epoch, ++index);
+        return new MessageId(epoch, ++lastIndex);
     }
 
     /** Adds an event with the id that {@link #nextId} gave. */
-    public void put(Event event) {
-        MessageId before = state.end();
+    public void appendEvent(Event event) {
+        MessageId previousEnd = state.end();
         state.apply(event);
-        state.journal(event, before, output);
-        List<MirrorSession> streams = inSync.streams();
-        if (!streams.isEmpty()) {
-            output.stream(event, streams);
+        state.writeToJournal(event, previousEnd, output);
+        List<MirrorSession> sessions = inSync.streamingSessions();
+        if (!sessions.isEmpty()) {
+            output.sendEvent(event, sessions);
         }
-        watcher.accept(state.tail().getLast());
+        eventListener.accept(state.tail().getLast());
     }
 
-    void copiedWhile(BooleanSupplier condition) {
-        isCopied = condition;
+    void setReplicatedCheck(BooleanSupplier condition) {
+        isReplicated = condition;
     }
 
     /** Settles a message that no replica can read. */
     void dropCorrupt(MessageId id) {
-        corrupt.add(id);
-        settleElsewhere(IdRangeSet.of(id));
+        corruptIds.add(id);
+        applyRemoteSettlements(IdRangeSet.of(id));
     }
 
     /** The messages that this leader has lost so. */
-    public IdRangeSet corrupt() {
-        return corrupt;
+    public IdRangeSet corruptIds() {
+        return corruptIds;
     }
 
     /** Shows each further event, once it is applied. */
-    public void watch(Consumer<TailEvent> by) {
-        watcher = by;
+    public void setEventListener(Consumer<TailEvent> listener) {
+        eventListener = listener;
     }
 
     /** The metadata of the queue. */
@@ -121,15 +121,16 @@ public final class LeaderLog implements QueueLog {
      * The abandoned replicas that have yet to bring their messages. A replica stays abandoned after that until it is
      * synchronised, which may wait for an operator.
      */
-    public List<ReplicaSet.Replica> unmerged() {
+    public List<ReplicaSet.Replica> unmergedReplicas() {
         return placement().replicas().stream()
                 .filter(ReplicaSet.Replica::isAbandoned)
-                .filter(each -> inSync.streams().stream().noneMatch(session -> session.node() == each.node()))
+                .filter(replica ->
+                        inSync.streamingSessions().stream().noneMatch(session -> session.node() == replica.node()))
                 .toList();
     }
 
     /** Settles messages that another replica knows to be settled. */
-    void settleElsewhere(IdRangeSet ids) {
+    void applyRemoteSettlements(IdRangeSet ids) {
         append(new QueueEvent.Settled(ids, QueueEvent.Reason.SETTLED_ELSEWHERE));
     }
 
@@ -145,15 +146,15 @@ public final class LeaderLog implements QueueLog {
      * @return whether any did
      */
     boolean advance(Consumer<Event> onCommitted) {
-        MessageId received = inSync.received(state.end());
+        MessageId received = inSync.minReceived(state.end());
         boolean hasAdvanced = received.compareTo(committed) > 0;
         if (hasAdvanced) {
             committed = received;
-            state.commit(committed, output::released, onCommitted);
+            state.commit(committed, output::onReleased, onCommitted);
         }
-        MessageId onDisk = inSync.durable(state.durableEnd());
-        if (onDisk.compareTo(durable) > 0) {
-            durable = onDisk;
+        MessageId minDurable = inSync.minDurable(state.durableEnd());
+        if (minDurable.compareTo(durable) > 0) {
+            durable = minDurable;
         }
         return hasAdvanced;
     }

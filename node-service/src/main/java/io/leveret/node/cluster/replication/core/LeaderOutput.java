@@ -18,16 +18,16 @@ public interface LeaderOutput extends ReplicaOutput {
      * of the batch. They travel as {@link ReplicaMessage.Events} of the session, with the value that {@link
      * LeaderCore#committed()} has when they leave.
      */
-    void stream(ReplicaRecord.Event event, List<MirrorSession> sessions);
+    void sendEvent(ReplicaRecord.Event event, List<MirrorSession> sessions);
 
     /** {@link LeaderCore#committed()} has grown. Tell the mirrors soon, with the next events or without any. */
-    void committed(List<MirrorSession> sessions);
+    void onCommitted(List<MirrorSession> sessions);
 
     /**
-     * Reads messages of the queue for a mirror, in this order, and gives them to {@link LeaderCore#bodiesRead} once, in
+     * Reads messages of the queue for a mirror, in this order, and gives them to {@link LeaderCore#onBodiesRead} once, in
      * this call or later. If the read must wait, it may call {@link LeaderCore#resumeBackfill} instead.
      */
-    void readForBackfill(MirrorSession session, List<LiveMessage> wanted);
+    void readForBackfill(MirrorSession session, List<LiveMessage> messages);
 
     /**
      * Adds a message that is not a copy to the queue: checks the queue's limits, then calls {@link LeaderCore#append}.
@@ -37,7 +37,7 @@ public interface LeaderOutput extends ReplicaOutput {
      * @return the id of the message; null if the queue refuses it
      */
     @Nullable
-    MessageId accept(Message message, @Nullable PublishId origin, long floor, boolean isResent);
+    MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent);
 
     /**
      * Settles the messages that a transaction has acked, as far as they are in the queue. When this returns, {@link
@@ -54,11 +54,11 @@ public interface LeaderOutput extends ReplicaOutput {
     boolean isDeleted(long otherIncarnation);
 
     /** An older message is back in the queue, and ready for delivery. */
-    void merged(MessageId id);
+    void onMerged(MessageId id);
 
     /** Confirms or refuses the publishes from..to of a channel, except those that were answered before. */
-    void answer(ChannelKey channel, long from, long to, boolean isConfirmed);
+    void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed);
 
     /** Refuses a session. The origin must open a new one. */
-    void notLeader(ChannelKey channel, long epoch, long session);
+    void sendNotLeader(ChannelKey channel, long epoch, long session);
 }

@@ -3,15 +3,15 @@ package io.leveret.node.cluster.replication.core;
 /**
  * How one queue is replicated, as its policy and the configuration say.
  *
- * @param inSyncMin ha-min-in-sync: publishes are refused while fewer replicas are in sync; 1 turns this off
- * @param isQuorum whether it is a quorum queue: it stores every message, and {@code inSyncMin} is its majority
+ * @param minInSync ha-min-in-sync: publishes are refused while fewer replicas are in sync; 1 turns this off
+ * @param isQuorum whether it is a quorum queue: it stores every message, and {@code minInSync} is its majority
  * @param isSyncAutomatic whether ha-sync-mode is automatic
  * @param syncBatchMessages ha-sync-batch-size: the most messages in one backfill
  * @param syncBatchBytes the most bytes of messages in one backfill, except for a single larger message
  * @param mirrorDeadlineNanos how long a member of the in-sync set may leave an event unanswered
  */
 public record LeaderSettings(
-        int inSyncMin,
+        int minInSync,
         boolean isQuorum,
         boolean isSyncAutomatic,
         int syncBatchMessages,

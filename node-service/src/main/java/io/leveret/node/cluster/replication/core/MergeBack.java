@@ -14,9 +14,9 @@ import java.util.Set;
  */
 final class MergeBack {
     /** The most runs of ids in one request, and the most messages in its answer. */
-    static final int WANTED_MAX = 256;
+    static final int MAX_BATCH_SIZE = 256;
     /** The most bytes of bodies that a replica sends at once, but for a single larger message. */
-    static final long WANTED_BYTES_MAX = 1 << 20;
+    static final long MAX_BATCH_BYTES = 1 << 20;
 
     private final LeaderLog log;
     private final ReplicaState state;
@@ -38,55 +38,56 @@ final class MergeBack {
      *
      * @return whether that was the last range, and nothing is wanted of it
      */
-    boolean survey(MirrorSession session, ReplicaMessage.Held held) {
-        IdRangeSet settledThere = held.known().minus(held.live()).within(held.from(), held.to());
-        if (rules.has(ProtocolRule.MERGE_SETTLES_WHAT_IS_SETTLED_THERE)) {
-            IdRangeSet fresh = settledThere.minus(state.known());
-            if (!fresh.isEmpty()) {
-                log.put(new ReplicaRecord.SettledElsewhere(log.nextId(), fresh));
+    boolean onRangeReport(MirrorSession session, ReplicaMessage.Held report) {
+        IdRangeSet settledRemotely = report.known().minus(report.live()).within(report.from(), report.to());
+        if (rules.isEnabled(ProtocolRule.MERGE_SETTLES_WHAT_IS_SETTLED_THERE)) {
+            IdRangeSet newIds = settledRemotely.minus(state.knownIds());
+            if (!newIds.isEmpty()) {
+                log.appendEvent(new ReplicaRecord.SettledElsewhere(log.nextId(), newIds));
             }
-            IdRangeSet settled = notOut(settledThere.intersection(state.liveIds(held.from(), held.to())));
+            IdRangeSet settled = filterReady(settledRemotely.intersection(state.liveIds(report.from(), report.to())));
             if (!settled.isEmpty()) {
-                log.settleElsewhere(settled);
+                log.applyRemoteSettlements(settled);
             }
         }
-        session.wanted = held.live().within(held.from(), held.to());
-        if (rules.has(ProtocolRule.MERGE_SKIPS_KNOWN)) {
-            session.wanted.removeAll(state.known());
+        session.idsToMerge = report.live().within(report.from(), report.to());
+        if (rules.isEnabled(ProtocolRule.MERGE_SKIPS_KNOWN)) {
+            session.idsToMerge.removeAll(state.knownIds());
         } else {
-            session.wanted.removeAll(state.liveIds(held.from(), held.to()));
+            session.idsToMerge.removeAll(state.liveIds(report.from(), report.to()));
         }
-        session.wantedTo = held.to();
-        return want(session);
+        session.mergeRangeEnd = report.to();
+        return requestNext(session);
     }
 
     /**
      * The ids that may be settled here because another replica knows them to be settled. Messages that are out for
      * delivery stay, and so do messages of this epoch, which the other replica cannot know.
      */
-    private IdRangeSet notOut(IdRangeSet ids) {
-        IdRangeSet rest = new IdRangeSet();
-        ids.forEachRun((fromEpoch, fromIndex, toEpoch, toIndex) -> {
-            for (long at = fromIndex; at <= toIndex; at++) {
-                MessageId id = new MessageId(fromEpoch, at);
+    private IdRangeSet filterReady(IdRangeSet ids) {
+        IdRangeSet readyIds = new IdRangeSet();
+        ids.forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> {
+            for (long index = fromIndex; index <= toIndex; index++) {
+                MessageId id = new MessageId(fromEpoch, index);
                 if (fromEpoch < log.epoch() && live.isReady(id)) {
-                    rest.add(id);
+                    readyIds.add(id);
                 }
             }
         });
-        return rest;
+        return readyIds;
     }
 
     /** Asks for the next messages, or for the next range. @return whether there is neither */
-    private boolean want(MirrorSession session) {
+    private boolean requestNext(MirrorSession session) {
         // A run may name a million ids. The replica brings as many messages as one answer may have.
-        IdRangeSet next = session.wanted.part(0, WANTED_MAX);
-        boolean isSurveyed = next.isEmpty() && session.wantedTo.compareTo(session.limit) >= 0;
-        if (!isSurveyed) {
+        IdRangeSet nextIds = session.idsToMerge.slice(0, MAX_BATCH_SIZE);
+        boolean isComplete = nextIds.isEmpty() && session.mergeRangeEnd.compareTo(session.compareUpTo) >= 0;
+        if (!isComplete) {
             output.send(
-                    session.node(), new ReplicaMessage.MergeRequest(log.epoch(), session.id, session.wantedTo, next));
+                    session.node(),
+                    new ReplicaMessage.MergeRequest(log.epoch(), session.id, session.mergeRangeEnd, nextIds));
         }
-        return isSurveyed;
+        return isComplete;
     }
 
     /**
@@ -94,44 +95,46 @@ final class MergeBack {
      *
      * @return whether nothing more is wanted of the replica
      */
-    boolean merge(MirrorSession session, ReplicaMessage.MergeResponse brought) {
+    boolean merge(MirrorSession session, ReplicaMessage.MergeResponse response) {
         IdRangeSet duplicates = new IdRangeSet();
         IdRangeSet transientDuplicates = new IdRangeSet();
-        Set<PublishId> merged = new HashSet<>();
-        for (MessageCopy each : brought.copies()) {
-            if (state.known().contains(each.id()) && rules.has(ProtocolRule.MERGE_SKIPS_KNOWN)) {
+        Set<PublishId> mergedPublishIds = new HashSet<>();
+        for (MessageCopy copy : response.copies()) {
+            if (state.knownIds().contains(copy.id()) && rules.isEnabled(ProtocolRule.MERGE_SKIPS_KNOWN)) {
                 continue;
             }
-            PublishId origin = each.origin();
-            boolean isDuplicate = origin != null && (isHeld(origin) || merged.contains(origin));
-            if (isDuplicate && rules.has(ProtocolRule.MERGE_SKIPS_DUPLICATES)) {
-                boolean isLasting = each.message().isPersistent() && state.isDurable();
-                (isLasting ? duplicates : transientDuplicates).add(each.id());
+            PublishId publishId = copy.publishId();
+            boolean isDuplicate =
+                    publishId != null && (isAlreadyAccepted(publishId) || mergedPublishIds.contains(publishId));
+            if (isDuplicate && rules.isEnabled(ProtocolRule.MERGE_SKIPS_DUPLICATES)) {
+                boolean isJournalled = copy.message().isPersistent() && state.isDurable();
+                (isJournalled ? duplicates : transientDuplicates).add(copy.id());
                 continue;
             }
-            log.put(new ReplicaRecord.Merged(log.nextId(), each));
-            output.merged(each.id());
-            if (origin != null) {
-                merged.add(origin);
+            log.appendEvent(new ReplicaRecord.Merged(log.nextId(), copy));
+            output.onMerged(copy.id());
+            if (publishId != null) {
+                mergedPublishIds.add(publishId);
             }
         }
         if (!duplicates.isEmpty()) {
             log.settleDuplicates(duplicates);
         }
         if (!transientDuplicates.isEmpty()) {
-            log.put(new ReplicaRecord.TransientDuplicates(log.nextId(), transientDuplicates));
+            log.appendEvent(new ReplicaRecord.TransientDuplicates(log.nextId(), transientDuplicates));
         }
-        session.wanted.removeAll(brought.covered());
-        return want(session);
+        session.idsToMerge.removeAll(response.coveredIds());
+        return requestNext(session);
     }
 
-    private boolean isHeld(PublishId origin) {
-        DedupeTables dedupe = state.dedupe();
-        MessageId held = dedupe.held(origin);
-        if (held != null && (state.known().contains(held) || !rules.has(ProtocolRule.DEDUPE_COUNTS_KNOWN_ONLY))) {
+    private boolean isAlreadyAccepted(PublishId publishId) {
+        DedupeTables dedupe = state.dedupeTables();
+        MessageId acceptedId = dedupe.acceptedId(publishId);
+        if (acceptedId != null
+                && (state.knownIds().contains(acceptedId) || !rules.isEnabled(ProtocolRule.DEDUPE_COUNTS_KNOWN_ONLY))) {
             return true;
         }
-        MessageId resent = dedupe.resent(origin);
-        return resent != null && state.known().contains(resent);
+        MessageId resentId = dedupe.resentId(publishId);
+        return resentId != null && state.knownIds().contains(resentId);
     }
 }

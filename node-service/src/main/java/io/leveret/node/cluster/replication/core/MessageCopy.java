@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message of a queue with all that belongs to it, on its way from one replica to another.
  *
- * @param origin the publish that brought it; null if no copy of that can come
+ * @param publishId the publish that brought it; null if no copy of that can come
  * @param priority 0..255
  * @param expiresAtMillis wall-clock deadline, or {@link LiveMessage#NEVER}
  */
 public record MessageCopy(
         MessageId id,
         Message message,
-        @Nullable PublishId origin,
+        @Nullable PublishId publishId,
         boolean isRedelivered,
         int priority,
         long expiresAtMillis) {
@@ -34,16 +34,16 @@ public record MessageCopy(
 
     /** The same message with this body, and without its origin. */
     public MessageCopy withBody(byte[] body) {
-        Message other =
+        Message newMessage =
                 new Message(message.exchange(), message.routingKey(), message.header(), body, message.isPersistent());
-        return new MessageCopy(id, other, null, isRedelivered, priority, expiresAtMillis);
+        return new MessageCopy(id, newMessage, null, isRedelivered, priority, expiresAtMillis);
     }
 
-    /** The entry of the message in the state of a queue. @param isRedeliveredNow marks it as redelivered */
-    public LiveMessage entry(boolean isRedeliveredNow) {
+    /** The entry of the message in the state of a queue. @param markRedelivered marks it as redelivered */
+    public LiveMessage toEntry(boolean markRedelivered) {
         int flags = (message.isPersistent() ? LiveMessage.PERSISTENT : 0)
-                | (isRedelivered || isRedeliveredNow ? LiveMessage.REDELIVERED : 0)
-                | (origin != null ? LiveMessage.HAS_ORIGIN : 0);
+                | (isRedelivered || markRedelivered ? LiveMessage.REDELIVERED : 0)
+                | (publishId != null ? LiveMessage.HAS_ORIGIN : 0);
         return new LiveMessage(
                 id, LiveMessage.NO_POSITION, message.body().length, flags, priority, expiresAtMillis, message);
     }

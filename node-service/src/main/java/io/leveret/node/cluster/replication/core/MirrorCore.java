@@ -27,80 +27,81 @@ import org.jspecify.annotations.Nullable;
  * It ignores every epoch below the highest that it has heard of, and undoes events only when the leader says so.
  *
  * <p>Owned by the queue's executor. Call {@link #flush()} once after each batch of inputs: it answers the leader.
- * Bounds: it shows one range of ids at a time, and brings at most {@link MergeBack#WANTED_MAX} messages at once.
+ * Bounds: it shows one range of ids at a time, and brings at most {@link MergeBack#MAX_BATCH_SIZE} messages at once.
  */
 public final class MirrorCore {
-    private static final MessageId NOTHING = MessageId.ZERO;
+    private static final MessageId ZERO_ID = MessageId.ZERO;
 
-    private static final int TICKS_TO_WAIT_MAX = 64;
+    private static final int MAX_HELLO_BACKOFF_TICKS = 64;
 
-    private final int self;
+    private final int localNode;
     private final long boot;
     private final long generation;
     private final ReplicaState state;
     private final LiveMessages live;
     private final ReplicaOutput output;
     private final ProtocolRules rules;
-    private final Consumer<LiveMessage> released;
+    private final Consumer<LiveMessage> onReleased;
 
-    private long hello;
+    private long helloNumber;
 
     /** After {@link ReplicaMessage.Ended}: how many records must be on disk before the next Hello. Otherwise -1. */
-    private long helloAfterRecords = -1;
+    private long recordsBeforeNextHello = -1;
     /** How many Hellos were sent since the last session, and how many ticks remain until the next Hello. */
-    private int unheard;
+    private int helloAttempts;
 
-    private int ticksToWait = 1;
+    private int ticksUntilHello = 1;
     private long epoch;
-    private int leader = ReplicaSet.NOBODY;
+    private int leader = ReplicaSet.NO_NODE;
     private boolean isConnected;
     private @Nullable SessionId session;
     private boolean isStreaming;
     private MessageId committed = MessageId.ZERO;
 
     /** The count of appended records with the one that began the session. */
-    private long sessionRecords;
+    private long sessionStartRecordCount;
 
-    private long controls;
+    private long controlCount;
     /** For each control message of the session that is not on disk: the count of appended records with it. */
-    private final ArrayDeque<Long> controlRecords = new ArrayDeque<>();
+    private final ArrayDeque<Long> controlRecordCounts = new ArrayDeque<>();
 
-    private long durableControls;
-    private MessageId compareFrom = NOTHING;
-    private MessageId compareTo = NOTHING;
+    private long durableControlCount;
+    private MessageId compareFrom = ZERO_ID;
+    private MessageId compareTo = ZERO_ID;
 
-    private MessageId answeredEnd = NOTHING;
-    private MessageId answeredDurable = NOTHING;
-    private long answeredControls = -1;
-    private long answeredDurableControls = -1;
+    private MessageId ackedEnd = ZERO_ID;
+    private MessageId ackedDurable = ZERO_ID;
+    private long ackedControlCount = -1;
+    private long ackedDurableControlCount = -1;
 
     /**
-     * @param self the number of this node
+     * @param localNode the number of this node
      * @param boot of this node's process
      * @param generation of this replica
-     * @param hello the number of the last Hello of this replica in this boot; 0 in a new boot
+     * @param helloNumber the number of the last Hello of this replica in this boot; 0 in a new boot
      */
-    public MirrorCore(int self, long boot, long generation, long hello, ReplicaState state, ReplicaOutput output) {
-        this(self, boot, generation, hello, state, output, ProtocolRules.ALL);
+    public MirrorCore(
+            int localNode, long boot, long generation, long helloNumber, ReplicaState state, ReplicaOutput output) {
+        this(localNode, boot, generation, helloNumber, state, output, ProtocolRules.ALL);
     }
 
     MirrorCore(
-            int self,
+            int localNode,
             long boot,
             long generation,
-            long hello,
+            long helloNumber,
             ReplicaState state,
             ReplicaOutput output,
             ProtocolRules rules) {
-        this.self = self;
+        this.localNode = localNode;
         this.boot = boot;
         this.generation = generation;
-        this.hello = hello;
+        this.helloNumber = helloNumber;
         this.state = state;
         this.live = state.queue().live();
         this.output = output;
         this.rules = rules;
-        this.released = output::released;
+        this.onReleased = output::onReleased;
     }
 
     /** The highest epoch that this mirror has heard of. */
@@ -108,14 +109,14 @@ public final class MirrorCore {
         return epoch;
     }
 
-    /** The node that this mirror follows, or {@link ReplicaSet#NOBODY}. */
+    /** The node that this mirror follows, or {@link ReplicaSet#NO_NODE}. */
     public int leader() {
         return leader;
     }
 
     /** The number of the last Hello. After a leadership in the same boot the next core continues from it. */
-    public long hello() {
-        return hello;
+    public long lastHelloNumber() {
+        return helloNumber;
     }
 
     /** Whether the leader's events reach this replica. */
@@ -129,34 +130,34 @@ public final class MirrorCore {
      * Takes newer metadata of the queue. This node must have a replica in it, with this boot and generation, and must
      * not lead.
      */
-    public void placement(ReplicaSet next) {
-        if (next.epoch() < epoch && rules.has(ProtocolRule.EPOCHS_ARE_FENCED)) {
+    public void updatePlacement(ReplicaSet newPlacement) {
+        if (newPlacement.epoch() < epoch && rules.isEnabled(ProtocolRule.EPOCHS_ARE_FENCED)) {
             return;
         }
-        state.left.placement(next);
-        if (next.epoch() != epoch || next.leader() != leader) {
-            epoch = next.epoch();
-            leader = next.leader() == self ? ReplicaSet.NOBODY : next.leader();
+        state.autoResyncMirrors.update(newPlacement);
+        if (newPlacement.epoch() != epoch || newPlacement.leader() != leader) {
+            epoch = newPlacement.epoch();
+            leader = newPlacement.leader() == localNode ? ReplicaSet.NO_NODE : newPlacement.leader();
             isConnected = false;
             endSession();
         }
-        if (next.isInSync(self)) {
-            state.dedupe().forgetFormer();
+        if (newPlacement.isInSync(localNode)) {
+            state.dedupeTables().discardPrevious();
         }
     }
 
     /** There is a new connection to this node. */
-    public void connected(int node) {
+    public void onConnected(int node) {
         if (node == leader) {
             isConnected = true;
-            unheard = 0;
-            ticksToWait = 1;
+            helloAttempts = 0;
+            ticksUntilHello = 1;
             endSession();
-            sayHello();
+            sendHello();
         }
     }
 
-    public void disconnected(int node) {
+    public void onDisconnected(int node) {
         if (node == leader) {
             isConnected = false;
             endSession();
@@ -168,9 +169,9 @@ public final class MirrorCore {
      * counts, so the mirror must at some time wait longer than an answer takes.
      */
     public void tick() {
-        if (session == null && helloAfterRecords < 0 && --ticksToWait <= 0) {
-            ticksToWait = Math.min(TICKS_TO_WAIT_MAX, 1 << unheard);
-            sayHello();
+        if (session == null && recordsBeforeNextHello < 0 && --ticksUntilHello <= 0) {
+            ticksUntilHello = Math.min(MAX_HELLO_BACKOFF_TICKS, 1 << helloAttempts);
+            sendHello();
         }
     }
 
@@ -179,19 +180,19 @@ public final class MirrorCore {
         isStreaming = false;
     }
 
-    private void sayHello() {
-        helloAfterRecords = -1;
-        if (!isConnected || leader == ReplicaSet.NOBODY) {
+    private void sendHello() {
+        recordsBeforeNextHello = -1;
+        if (!isConnected || leader == ReplicaSet.NO_NODE) {
             return;
         }
-        hello++;
-        unheard = Math.min(unheard + 1, 30);
+        helloNumber++;
+        helloAttempts = Math.min(helloAttempts + 1, 30);
         output.send(
                 leader,
                 new ReplicaMessage.Hello(
                         epoch,
-                        new SessionId(boot, generation, hello),
-                        state.ends().copy(),
+                        new SessionId(boot, generation, helloNumber),
+                        state.epochEnds().copy(),
                         state.baseEnd(),
                         state.tailIds()));
     }
@@ -199,193 +200,193 @@ public final class MirrorCore {
     // ---- messages of the leader
 
     /** Takes a message of the node that leads, or has led. */
-    public void received(int node, ReplicaMessage.ToMirror message) {
-        if (message.epoch() < epoch && rules.has(ProtocolRule.EPOCHS_ARE_FENCED)) {
+    public void onMessage(int node, ReplicaMessage.ToMirror message) {
+        if (message.epoch() < epoch && rules.isEnabled(ProtocolRule.EPOCHS_ARE_FENCED)) {
             return;
         }
         if (message instanceof ReplicaMessage.Adopt adopt) {
-            if (isMine(node, adopt)) {
-                adopt(adopt);
+            if (isResponseToLastHello(node, adopt)) {
+                handleAdopt(adopt);
             }
         } else if (message instanceof ReplicaMessage.CutBegin cut) {
-            if (isMine(node, cut)) {
-                beginCut(cut);
+            if (isResponseToLastHello(node, cut)) {
+                handleCutBegin(cut);
             }
         } else if (message instanceof ReplicaMessage.Survey survey) {
-            if (isMine(node, survey)) {
-                begin(survey.session());
+            if (isResponseToLastHello(node, survey)) {
+                startSession(survey.session());
                 compareFrom = MessageId.ZERO;
                 compareTo = survey.end();
-                showNext();
+                reportNextRange();
             }
         } else if (node == leader && message.session().equals(session)) {
-            inSession(message);
+            handleSessionMessage(message);
         }
     }
 
     /** Whether it answers the last Hello. */
-    private boolean isMine(int node, ReplicaMessage.ToMirror message) {
+    private boolean isResponseToLastHello(int node, ReplicaMessage.ToMirror message) {
         SessionId id = message.session();
-        if (!rules.has(ProtocolRule.HELLO_IS_NUMBERED)) {
+        if (!rules.isEnabled(ProtocolRule.HELLO_IS_NUMBERED)) {
             return node == leader;
         }
         return node == leader
                 && message.epoch() == epoch
                 && id.boot() == boot
                 && id.generation() == generation
-                && id.hello() == hello;
+                && id.helloNumber() == helloNumber;
     }
 
-    private void begin(SessionId id) {
-        unheard = 0;
-        ticksToWait = 1;
+    private void startSession(SessionId id) {
+        helloAttempts = 0;
+        ticksUntilHello = 1;
         session = id;
         isStreaming = false;
-        controls = 0;
-        durableControls = 0;
-        controlRecords.clear();
-        answeredControls = -1;
+        controlCount = 0;
+        durableControlCount = 0;
+        controlRecordCounts.clear();
+        ackedControlCount = -1;
     }
 
-    private void adopt(ReplicaMessage.Adopt adopt) {
-        begin(adopt.session());
+    private void handleAdopt(ReplicaMessage.Adopt adopt) {
+        startSession(adopt.session());
         isStreaming = true;
-        if (rules.has(ProtocolRule.MEMBER_IS_TRUNCATED)) {
+        if (rules.isEnabled(ProtocolRule.MEMBER_IS_TRUNCATED)) {
             MessageId end = state.end();
-            if (end.compareTo(adopt.point()) > 0) {
-                state.truncate(adopt.point(), released);
+            if (end.compareTo(adopt.truncationPoint()) > 0) {
+                state.truncate(adopt.truncationPoint(), onReleased);
             }
-            if (rules.has(ProtocolRule.TRUNCATION_IS_JOURNALLED)) {
-                state.journal(new ReplicaRecord.Truncated(adopt.point()), state.end(), output);
+            if (rules.isEnabled(ProtocolRule.TRUNCATION_IS_JOURNALLED)) {
+                state.writeToJournal(new ReplicaRecord.Truncated(adopt.truncationPoint()), state.end(), output);
             }
         }
-        sessionRecords = state.appendedCount();
-        advance(adopt.committed());
+        sessionStartRecordCount = state.appendedCount();
+        advanceCommit(adopt.committed());
     }
 
-    private void beginCut(ReplicaMessage.CutBegin cut) {
-        begin(cut.session());
+    private void handleCutBegin(ReplicaMessage.CutBegin cut) {
+        startSession(cut.session());
         isStreaming = true;
-        ReplicaRecord.CutBegun record = new ReplicaRecord.CutBegun(cut.end(), cut.ends(), cut.dedupe());
-        MessageId endBefore = state.end();
-        state.beginCut(record, released);
-        state.transientDuplicates(cut.transientDuplicates().copy());
-        state.journal(record, endBefore, output);
-        sessionRecords = state.appendedCount();
-        committed = NOTHING;
+        ReplicaRecord.CutBegun record = new ReplicaRecord.CutBegun(cut.end(), cut.epochEnds(), cut.dedupeTables());
+        MessageId previousEnd = state.end();
+        state.startCut(record, onReleased);
+        state.setTransientDuplicates(cut.transientDuplicates().copy());
+        state.writeToJournal(record, previousEnd, output);
+        sessionStartRecordCount = state.appendedCount();
+        committed = ZERO_ID;
         compareFrom = MessageId.ZERO;
         compareTo = cut.end().epoch() == cut.epoch() ? cut.end() : new MessageId(cut.epoch(), 0);
-        showNext();
+        reportNextRange();
     }
 
-    private void inSession(ReplicaMessage.ToMirror message) {
+    private void handleSessionMessage(ReplicaMessage.ToMirror message) {
         if (message instanceof ReplicaMessage.Events events) {
-            take(events);
+            handleEvents(events);
         } else if (message instanceof ReplicaMessage.Compared compared) {
-            compared(compared);
+            handleCompared(compared);
         } else if (message instanceof ReplicaMessage.Backfill backfill) {
-            backfill(backfill);
+            handleBackfill(backfill);
         } else if (message instanceof ReplicaMessage.Drop drop) {
             // They are settled. A transient one was unknown to a restart as long as it was here.
-            cut(new MessageId(0, 1), MessageId.ZERO, drop.ids(), drop.ids().minus(state.transientDuplicates()));
-            control();
-        } else if (message instanceof ReplicaMessage.MergeRequest want) {
-            bring(want);
+            applyCut(new MessageId(0, 1), MessageId.ZERO, drop.ids(), drop.ids().minus(state.transientDuplicates()));
+            countControlMessage();
+        } else if (message instanceof ReplicaMessage.MergeRequest request) {
+            handleMergeRequest(request);
         } else if (message instanceof ReplicaMessage.Ended) {
             endSession();
             // Otherwise the leader would send its next window before the disk has taken the last one.
-            helloAfterRecords = state.appendedCount();
+            recordsBeforeNextHello = state.appendedCount();
         }
     }
 
-    private void take(ReplicaMessage.Events message) {
+    private void handleEvents(ReplicaMessage.Events message) {
         if (!isStreaming) {
             return;
         }
         for (Event event : message.events()) {
-            MessageId endBefore = state.end();
-            if (event.id().compareTo(endBefore) > 0) {
-                if (!isNext(endBefore, event.id())) {
+            MessageId previousEnd = state.end();
+            if (event.id().compareTo(previousEnd) > 0) {
+                if (!isConsecutive(previousEnd, event.id())) {
                     // The link has lost an event, which it must not do. A new session avoids the gap.
                     endSession();
                     return;
                 }
                 state.apply(event);
-                state.journal(event, endBefore, output);
+                state.writeToJournal(event, previousEnd, output);
             }
         }
-        advance(message.committed());
+        advanceCommit(message.committed());
     }
 
-    private static boolean isNext(MessageId end, MessageId id) {
+    private static boolean isConsecutive(MessageId end, MessageId id) {
         return id.index() == (id.epoch() == end.epoch() ? end.index() + 1 : 1);
     }
 
-    private void advance(MessageId leaderCommitted) {
+    private void advanceCommit(MessageId leaderCommitted) {
         if (leaderCommitted.compareTo(committed) > 0) {
             committed = leaderCommitted;
         }
         if (committed.compareTo(state.baseEnd()) > 0) {
             MessageId end = state.end();
-            state.commit(committed.compareTo(end) < 0 ? committed : end, released, event -> {});
+            state.commit(committed.compareTo(end) < 0 ? committed : end, onReleased, event -> {});
         }
     }
 
     // ---- comparison and backfill
 
     /** Sends the leader the live and known ids of the next range. */
-    private void showNext() {
+    private void reportNextRange() {
         if (session == null || compareFrom.compareTo(compareTo) > 0) {
             return;
         }
         MessageId to = compareTo;
-        IdRangeSet mine = state.liveIds(compareFrom, to);
-        if (mine.runCount() > ReplicaDiff.RUNS_MAX) {
-            mine = mine.part(0, ReplicaDiff.RUNS_MAX);
-            to = mine.last();
+        IdRangeSet liveIds = state.liveIds(compareFrom, to);
+        if (liveIds.rangeCount() > ReplicaDiff.MAX_ID_RANGES) {
+            liveIds = liveIds.slice(0, ReplicaDiff.MAX_ID_RANGES);
+            to = liveIds.last();
         }
         // An id that is known only because of a duplicate was never settled: the duplicate is the message.
-        IdRangeSet known = state.known().within(compareFrom, to);
+        IdRangeSet known = state.knownIds().within(compareFrom, to);
         known.removeAll(state.transientDuplicates());
-        known.removeAll(state.dedupe().copies());
-        if (known.runCount() > ReplicaDiff.RUNS_MAX) {
-            known = known.part(0, ReplicaDiff.RUNS_MAX);
+        known.removeAll(state.dedupeTables().duplicateIds());
+        if (known.rangeCount() > ReplicaDiff.MAX_ID_RANGES) {
+            known = known.slice(0, ReplicaDiff.MAX_ID_RANGES);
             to = known.last();
-            mine = mine.within(compareFrom, to);
+            liveIds = liveIds.within(compareFrom, to);
         }
-        output.send(leader, new ReplicaMessage.Held(epoch, session, compareFrom, to, mine, known));
+        output.send(leader, new ReplicaMessage.Held(epoch, session, compareFrom, to, liveIds, known));
     }
 
-    private void compared(ReplicaMessage.Compared compared) {
-        cut(compared.from(), compared.to(), compared.drop(), compared.known());
-        control();
-        compareFrom = after(compared.to());
-        showNext();
+    private void handleCompared(ReplicaMessage.Compared compared) {
+        applyCut(compared.from(), compared.to(), compared.idsToDrop(), compared.known());
+        countControlMessage();
+        compareFrom = successor(compared.to());
+        reportNextRange();
     }
 
-    private void cut(MessageId from, MessageId to, IdRangeSet drop, IdRangeSet known) {
-        ReplicaRecord.Cut cut = new ReplicaRecord.Cut(from, to, drop, known);
-        state.cut(cut, released);
+    private void applyCut(MessageId from, MessageId to, IdRangeSet idsToDrop, IdRangeSet known) {
+        ReplicaRecord.Cut cut = new ReplicaRecord.Cut(from, to, idsToDrop, known);
+        state.applyCut(cut, onReleased);
         // The journal must not name ids as known that a restart forgets.
-        IdRangeSet lasting = known.minus(state.forgottenByRestart(from, to));
-        state.journal(new ReplicaRecord.Cut(from, to, drop, lasting), state.end(), output);
+        IdRangeSet durableKnownIds = known.minus(state.idsLostOnRestart(from, to));
+        state.writeToJournal(new ReplicaRecord.Cut(from, to, idsToDrop, durableKnownIds), state.end(), output);
     }
 
-    private void backfill(ReplicaMessage.Backfill backfill) {
-        for (MessageCopy each : backfill.copies()) {
-            if (state.backfill(each)) {
-                state.journal(new ReplicaRecord.Backfilled(each), state.end(), output);
+    private void handleBackfill(ReplicaMessage.Backfill backfill) {
+        for (MessageCopy copy : backfill.copies()) {
+            if (state.backfill(copy)) {
+                state.writeToJournal(new ReplicaRecord.Backfilled(copy), state.end(), output);
             }
         }
-        control();
+        countControlMessage();
     }
 
-    private void control() {
-        controls++;
-        controlRecords.add(state.appendedCount());
+    private void countControlMessage() {
+        controlCount++;
+        controlRecordCounts.add(state.appendedCount());
     }
 
-    private static MessageId after(MessageId id) {
+    private static MessageId successor(MessageId id) {
         return id.index() == Long.MAX_VALUE
                 ? new MessageId(id.epoch() + 1, 0)
                 : new MessageId(id.epoch(), id.index() + 1);
@@ -393,43 +394,43 @@ public final class MirrorCore {
 
     // ---- merge-back
 
-    private void bring(ReplicaMessage.MergeRequest want) {
-        if (want.ids().isEmpty()) {
-            compareFrom = after(want.to());
-            showNext();
+    private void handleMergeRequest(ReplicaMessage.MergeRequest request) {
+        if (request.ids().isEmpty()) {
+            compareFrom = successor(request.to());
+            reportNextRange();
             return;
         }
-        List<LiveMessage> wanted = new ArrayList<>();
-        MessageId last = want.ids().last();
-        MessageId next = want.ids().first();
+        List<LiveMessage> selected = new ArrayList<>();
+        MessageId last = request.ids().last();
+        MessageId nextId = request.ids().first();
         long bytes = 0;
         boolean isFull = false;
         while (!isFull) {
-            LiveMessage held = live.next(new MessageId(next.epoch(), next.index() - 1));
-            if (held == null || held.id().compareTo(last) > 0) {
+            LiveMessage entry = live.next(new MessageId(nextId.epoch(), nextId.index() - 1));
+            if (entry == null || entry.id().compareTo(last) > 0) {
                 break;
             }
-            if (want.ids().contains(held.id())) {
-                wanted.add(held);
-                bytes += held.bytes();
-                isFull = wanted.size() >= MergeBack.WANTED_MAX || bytes >= MergeBack.WANTED_BYTES_MAX;
+            if (request.ids().contains(entry.id())) {
+                selected.add(entry);
+                bytes += entry.bytes();
+                isFull = selected.size() >= MergeBack.MAX_BATCH_SIZE || bytes >= MergeBack.MAX_BATCH_BYTES;
             }
-            next = after(held.id());
+            nextId = successor(entry.id());
         }
-        MessageId coveredTo = isFull ? wanted.get(wanted.size() - 1).id() : last;
-        IdRangeSet covered = want.ids().within(want.ids().first(), coveredTo);
-        output.readForMerge(want.session(), covered, wanted);
+        MessageId coveredUpTo = isFull ? selected.get(selected.size() - 1).id() : last;
+        IdRangeSet coveredIds = request.ids().within(request.ids().first(), coveredUpTo);
+        output.readForMerge(request.session(), coveredIds, selected);
     }
 
     /** Takes the result of {@link ReplicaOutput#readForMerge}: the messages that could be read. */
-    public void bodiesRead(SessionId readFor, IdRangeSet covered, List<MessageCopy> copies) {
-        if (readFor.equals(session)) {
-            output.send(leader, new ReplicaMessage.MergeResponse(epoch, readFor, covered, copies));
+    public void onBodiesRead(SessionId readSession, IdRangeSet coveredIds, List<MessageCopy> copies) {
+        if (readSession.equals(session)) {
+            output.send(leader, new ReplicaMessage.MergeResponse(epoch, readSession, coveredIds, copies));
         }
     }
 
     /** The copy of a message that is in memory, for another replica. */
-    public static MessageCopy copy(LiveMessage entry, Message message) {
+    public static MessageCopy copyOf(LiveMessage entry, Message message) {
         return MessageCopy.of(entry, message);
     }
 
@@ -437,33 +438,34 @@ public final class MirrorCore {
 
     /** Answers the leader, if anything has changed since the last answer. */
     public void flush() {
-        if (helloAfterRecords >= 0 && state.durableCount() >= helloAfterRecords) {
-            sayHello();
+        if (recordsBeforeNextHello >= 0 && state.durableCount() >= recordsBeforeNextHello) {
+            sendHello();
         }
         if (session == null || !isStreaming) {
             return;
         }
-        boolean isBegun =
-                state.durableCount() >= sessionRecords || !rules.has(ProtocolRule.DISK_ANSWER_NEEDS_SESSION_ON_DISK);
-        Long first = controlRecords.peekFirst();
-        while (first != null && first <= state.durableCount()) {
-            controlRecords.removeFirst();
-            durableControls++;
-            first = controlRecords.peekFirst();
+        boolean isSessionStartDurable = state.durableCount() >= sessionStartRecordCount
+                || !rules.isEnabled(ProtocolRule.DISK_ANSWER_NEEDS_SESSION_ON_DISK);
+        Long oldestCount = controlRecordCounts.peekFirst();
+        while (oldestCount != null && oldestCount <= state.durableCount()) {
+            controlRecordCounts.removeFirst();
+            durableControlCount++;
+            oldestCount = controlRecordCounts.peekFirst();
         }
         MessageId end = state.end();
-        MessageId durable = isBegun ? state.durableEnd() : NOTHING;
-        boolean isNew = controls != answeredControls
-                || durableControls != answeredDurableControls
-                || !end.equals(answeredEnd)
-                || !durable.equals(answeredDurable);
-        if (isNew) {
-            answeredEnd = end;
-            answeredDurable = durable;
-            answeredControls = controls;
-            answeredDurableControls = durableControls;
+        MessageId durable = isSessionStartDurable ? state.durableEnd() : ZERO_ID;
+        boolean hasChanged = controlCount != ackedControlCount
+                || durableControlCount != ackedDurableControlCount
+                || !end.equals(ackedEnd)
+                || !durable.equals(ackedDurable);
+        if (hasChanged) {
+            ackedEnd = end;
+            ackedDurable = durable;
+            ackedControlCount = controlCount;
+            ackedDurableControlCount = durableControlCount;
             output.send(
-                    leader, new ReplicaMessage.ReplicationAck(epoch, session, end, durable, controls, durableControls));
+                    leader,
+                    new ReplicaMessage.ReplicationAck(epoch, session, end, durable, controlCount, durableControlCount));
         }
     }
 }

@@ -21,30 +21,30 @@ import org.jspecify.annotations.Nullable;
 public final class MirrorEviction {
 
     /** Lag is counted in checks. A clock would also count the pauses of this process. */
-    private static final int CHECKS_PER_LAG = 6;
+    private static final int LAG_LIMIT_CHECKS = 6;
     /** The first checks pass before the node is probed. */
-    private static final int CHECKS_OF_SILENCE = 4;
+    private static final int SILENCE_LIMIT_CHECKS = 4;
     /** A node that responds gets this multiple of the tolerated lag, and the first back-off is as long. */
-    private static final int SLOW_FACTOR = 7;
+    private static final int RESPONSIVE_LAG_FACTOR = 7;
 
-    private static final int ROUND_TRIPS = 3;
-    private static final int DOUBLINGS_MAX = 5;
+    private static final int GRACE_ROUND_TRIPS = 3;
+    private static final int MAX_BACKOFF_DOUBLINGS = 5;
     /** So many of the longest back-offs without an eviction reset the back-off. */
-    private static final int CALM_FACTOR = 4;
+    private static final int BACKOFF_RESET_FACTOR = 4;
 
-    private final long lagNanos;
+    private final long maxLagNanos;
     private final MirrorNodes nodes;
     private final LongSupplier clock;
-    private final Map<Integer, EvictionState> evicted = new HashMap<>();
+    private final Map<Integer, EvictionState> evictions = new HashMap<>();
 
     /** For how many checks one mirror has been behind, and in how many of the last ones its node was silent. */
     static final class LagState {
         /** The reads from the other mirrors' nodes at the first check. */
-        private final Map<Integer, Long> othersAtFirst = new HashMap<>();
+        private final Map<Integer, Long> initialPeerReads = new HashMap<>();
 
-        private long reads;
-        private long turns;
-        private int checks;
+        private long readCount;
+        private long probeCount;
+        private int laggingChecks;
         private int silentChecks;
 
         /** The node's backlog time at the first check, before a stall could add to it. */
@@ -52,13 +52,13 @@ public final class MirrorEviction {
         /** The peak backlog time. The current one shrinks as the node works, and would cut its allowance short. */
         private long maxBacklogNanos;
 
-        private void count(MirrorNodes.LinkSample contact) {
-            if (checks == 0 || contact.turns() != turns) {
-                silentChecks = checks > 0 && contact.reads() == reads ? silentChecks + 1 : 0;
-                checks++;
+        private void recordCheck(MirrorNodes.LinkSample sample) {
+            if (laggingChecks == 0 || sample.probeCount() != probeCount) {
+                silentChecks = laggingChecks > 0 && sample.readCount() == readCount ? silentChecks + 1 : 0;
+                laggingChecks++;
             }
-            reads = contact.reads();
-            turns = contact.turns();
+            readCount = sample.readCount();
+            probeCount = sample.probeCount();
         }
     }
 
@@ -66,108 +66,116 @@ public final class MirrorEviction {
         final long boot;
         int doublings;
         long proposedAt;
-        long reads;
-        boolean isHeard;
-        long joinsAt;
+        long readCount;
+        boolean hasResponded;
+        long rejoinAt;
 
         EvictionState(long boot) {
             this.boot = boot;
         }
     }
 
-    /** @param lagNanos how far a silent mirror may fall behind the other replicas */
-    public MirrorEviction(long lagNanos, MirrorNodes nodes, LongSupplier clock) {
-        this.lagNanos = lagNanos;
+    /** @param maxLagNanos how far a silent mirror may fall behind the other replicas */
+    public MirrorEviction(long maxLagNanos, MirrorNodes nodes, LongSupplier clock) {
+        this.maxLagNanos = maxLagNanos;
         this.nodes = nodes;
         this.clock = clock;
     }
 
     /** The interval of {@code LeaderCore.checkLag}. */
-    public long checkNanos() {
-        return lagNanos / CHECKS_PER_LAG;
+    public long checkIntervalNanos() {
+        return maxLagNanos / LAG_LIMIT_CHECKS;
     }
 
     /**
      * The mirror on this node is still behind the other replicas of its queue.
      *
-     * @param others the nodes of the other in-sync mirrors
-     * @param areEnough whether the queue could continue with only these of them
+     * @param otherNodes the nodes of the other in-sync mirrors
+     * @param isSufficient whether the queue could continue with only these of them
      */
     void onMirrorLagging(
-            int node, LagState behind, boolean hasSession, List<Integer> others, Predicate<List<Integer>> areEnough) {
-        if (behind.initialBacklogNanos < 0) {
-            behind.initialBacklogNanos = nodes.backlogNanos(node);
+            int node,
+            LagState lag,
+            boolean hasSession,
+            List<Integer> otherNodes,
+            Predicate<List<Integer>> isSufficient) {
+        if (lag.initialBacklogNanos < 0) {
+            lag.initialBacklogNanos = nodes.backlogNanos(node);
         }
-        MirrorNodes.LinkSample contact = nodes.probe(node);
-        if (contact == null || contact.isBusy()) {
-            behind.checks = 0;
+        MirrorNodes.LinkSample sample = nodes.probe(node);
+        if (sample == null || sample.isBusy()) {
+            lag.laggingChecks = 0;
             return;
         }
-        if (!areEnough.test(heardSinceFirstCheck(behind, others))) {
+        if (!isSufficient.test(respondedSinceFirstCheck(lag, otherNodes))) {
             // This node may be the one that is cut off.
-            behind.checks = 0;
+            lag.laggingChecks = 0;
         }
-        behind.count(contact);
-        long distance = ROUND_TRIPS * contact.roundTripNanos() / checkNanos();
+        lag.recordCheck(sample);
+        long roundTripChecks = GRACE_ROUND_TRIPS * sample.roundTripNanos() / checkIntervalNanos();
         // A node under heavy load pauses for garbage collection and large copies.
-        long grace = distance + behind.initialBacklogNanos / checkNanos();
-        boolean isSilent = behind.checks >= CHECKS_PER_LAG + grace && behind.silentChecks >= CHECKS_OF_SILENCE + grace;
-        behind.maxBacklogNanos =
-                Math.max(behind.maxBacklogNanos, Math.max(nodes.backlogNanos(node), nodes.linkBacklogNanos(node)));
+        long graceChecks = roundTripChecks + lag.initialBacklogNanos / checkIntervalNanos();
+        boolean isSilent = lag.laggingChecks >= LAG_LIMIT_CHECKS + graceChecks
+                && lag.silentChecks >= SILENCE_LIMIT_CHECKS + graceChecks;
+        lag.maxBacklogNanos =
+                Math.max(lag.maxBacklogNanos, Math.max(nodes.backlogNanos(node), nodes.linkBacklogNanos(node)));
         // A mirror without a session may only be late with the metadata of a new queue or leader.
         boolean isSlow = hasSession
-                && behind.checks >= SLOW_FACTOR * CHECKS_PER_LAG + distance + behind.maxBacklogNanos / checkNanos();
+                && lag.laggingChecks
+                        >= RESPONSIVE_LAG_FACTOR * LAG_LIMIT_CHECKS
+                                + roundTripChecks
+                                + lag.maxBacklogNanos / checkIntervalNanos();
         if (isSilent || isSlow) {
-            evict(node, contact, isSilent);
+            evict(node, sample, isSilent);
         }
     }
 
-    private List<Integer> heardSinceFirstCheck(LagState behind, List<Integer> others) {
-        List<Integer> heard = new ArrayList<>();
-        for (int each : others) {
-            MirrorNodes.LinkSample contact = nodes.probe(each);
-            if (contact != null
-                    && behind.othersAtFirst.computeIfAbsent(each, key -> contact.reads()) != contact.reads()) {
-                heard.add(each);
+    private List<Integer> respondedSinceFirstCheck(LagState lag, List<Integer> otherNodes) {
+        List<Integer> responders = new ArrayList<>();
+        for (int each : otherNodes) {
+            MirrorNodes.LinkSample sample = nodes.probe(each);
+            if (sample != null
+                    && lag.initialPeerReads.computeIfAbsent(each, key -> sample.readCount()) != sample.readCount()) {
+                responders.add(each);
             }
         }
-        return heard;
+        return responders;
     }
 
-    private synchronized void evict(int node, MirrorNodes.LinkSample contact, boolean isSilent) {
+    private synchronized void evict(int node, MirrorNodes.LinkSample sample, boolean isSilent) {
         long now = clock.getAsLong();
-        EvictionState last = recent(node, contact.boot(), now);
-        if (last == null) {
-            last = new EvictionState(contact.boot());
-            evicted.put(node, last);
-        } else if (now - last.proposedAt < backOff(0)) {
+        EvictionState eviction = recentEviction(node, sample.boot(), now);
+        if (eviction == null) {
+            eviction = new EvictionState(sample.boot());
+            evictions.put(node, eviction);
+        } else if (now - eviction.proposedAt < backoffNanos(0)) {
             return;
-        } else if (!isHeldBack(last, now)) {
-            last.doublings = Math.min(DOUBLINGS_MAX, last.doublings + 1);
+        } else if (!isInBackoff(eviction, now)) {
+            eviction.doublings = Math.min(MAX_BACKOFF_DOUBLINGS, eviction.doublings + 1);
         }
-        last.proposedAt = now;
-        last.reads = contact.reads();
-        last.isHeard = false;
-        nodes.proposeEviction(node, contact.boot(), isSilent);
+        eviction.proposedAt = now;
+        eviction.readCount = sample.readCount();
+        eviction.hasResponded = false;
+        nodes.proposeEviction(node, sample.boot(), isSilent);
     }
 
     /** Whether the mirrors on a node must not join yet. Those of idle queues lack nothing, even while it is frozen. */
-    synchronized boolean isHeldBack(int node, long boot) {
+    synchronized boolean isInBackoff(int node, long boot) {
         long now = clock.getAsLong();
-        EvictionState last = recent(node, boot, now);
-        if (last == null) {
+        EvictionState eviction = recentEviction(node, boot, now);
+        if (eviction == null) {
             return false;
         }
-        if (!last.isHeard) {
-            MirrorNodes.LinkSample contact = nodes.probe(node);
-            last.isHeard = contact != null && contact.reads() != last.reads;
-            last.joinsAt = now + backOff(last.doublings);
+        if (!eviction.hasResponded) {
+            MirrorNodes.LinkSample sample = nodes.probe(node);
+            eviction.hasResponded = sample != null && sample.readCount() != eviction.readCount;
+            eviction.rejoinAt = now + backoffNanos(eviction.doublings);
         }
-        return isHeldBack(last, now);
+        return isInBackoff(eviction, now);
     }
 
-    private boolean isHeldBack(EvictionState last, long now) {
-        return !last.isHeard || now - last.joinsAt < 0;
+    private boolean isInBackoff(EvictionState eviction, long now) {
+        return !eviction.hasResponded || now - eviction.rejoinAt < 0;
     }
 
     boolean sharesZone(int node) {
@@ -175,21 +183,23 @@ public final class MirrorEviction {
     }
 
     /** An operator wants the node's mirrors synchronised now. */
-    synchronized void endBackOff(int node) {
-        EvictionState last = evicted.get(node);
-        if (last != null) {
-            last.joinsAt = clock.getAsLong();
+    synchronized void endBackoff(int node) {
+        EvictionState eviction = evictions.get(node);
+        if (eviction != null) {
+            eviction.rejoinAt = clock.getAsLong();
         }
     }
 
-    private @Nullable EvictionState recent(int node, long boot, long now) {
-        EvictionState last = evicted.get(node);
-        return last != null && last.boot == boot && now - last.proposedAt <= CALM_FACTOR * backOff(DOUBLINGS_MAX)
-                ? last
+    private @Nullable EvictionState recentEviction(int node, long boot, long now) {
+        EvictionState eviction = evictions.get(node);
+        return eviction != null
+                        && eviction.boot == boot
+                        && now - eviction.proposedAt <= BACKOFF_RESET_FACTOR * backoffNanos(MAX_BACKOFF_DOUBLINGS)
+                ? eviction
                 : null;
     }
 
-    private long backOff(int doublings) {
-        return (SLOW_FACTOR * lagNanos) << doublings;
+    private long backoffNanos(int doublings) {
+        return (RESPONSIVE_LAG_FACTOR * maxLagNanos) << doublings;
     }
 }

@@ -18,12 +18,12 @@ final class MirrorLagDetector {
 
     private final InSyncSet inSync;
     private final MirrorEviction eviction;
-    private final Map<Integer, LaggingMirror> behind = new HashMap<>();
+    private final Map<Integer, LaggingMirror> laggingMirrors = new HashMap<>();
 
     /** How far a replica has come. */
     record Progress(MessageId received, MessageId durable) {
 
-        boolean covers(Progress other) {
+        boolean hasReached(Progress other) {
             return received.compareTo(other.received) >= 0 && durable.compareTo(other.durable) >= 0;
         }
 
@@ -33,7 +33,7 @@ final class MirrorLagDetector {
     }
 
     /** A point that the other replicas have reached, and a mirror has not. */
-    private record LaggingMirror(Progress others, MirrorEviction.LagState lag) {}
+    private record LaggingMirror(Progress target, MirrorEviction.LagState lag) {}
 
     MirrorLagDetector(InSyncSet inSync, MirrorEviction eviction) {
         this.inSync = inSync;
@@ -41,48 +41,48 @@ final class MirrorLagDetector {
     }
 
     /**
-     * @param own the leader's progress
-     * @param kept how many replicas must stay in sync, including the leader; fewer than are in sync now
+     * @param leaderProgress the leader's progress
+     * @param minInSync how many replicas must stay in sync, including the leader; fewer than are in sync now
      */
-    void check(Progress own, int kept) {
-        List<Integer> mirrors = mirrorsBut(ReplicaSet.NOBODY);
-        behind.keySet().retainAll(mirrors);
-        List<Integer> remote = inOtherZones(mirrors);
-        mirrors.forEach(each -> check(each, own, kept, remote));
+    void check(Progress leaderProgress, int minInSync) {
+        List<Integer> mirrors = inSyncMirrorsExcept(ReplicaSet.NO_NODE);
+        laggingMirrors.keySet().retainAll(mirrors);
+        List<Integer> otherZoneNodes = inOtherZones(mirrors);
+        mirrors.forEach(each -> check(each, leaderProgress, minInSync, otherZoneNodes));
     }
 
-    private void check(int node, Progress own, int kept, List<Integer> remote) {
-        List<Integer> others = mirrorsBut(node);
-        Predicate<List<Integer>> areEnough =
-                mirrors -> mirrors.size() >= kept - 1 && (remote.isEmpty() || !Collections.disjoint(mirrors, remote));
-        if (!areEnough.test(others)) {
-            behind.remove(node);
+    private void check(int node, Progress leaderProgress, int minInSync, List<Integer> otherZoneNodes) {
+        List<Integer> otherNodes = inSyncMirrorsExcept(node);
+        Predicate<List<Integer>> isSufficient = mirrors -> mirrors.size() >= minInSync - 1
+                && (otherZoneNodes.isEmpty() || !Collections.disjoint(mirrors, otherZoneNodes));
+        if (!isSufficient.test(otherNodes)) {
+            laggingMirrors.remove(node);
             return;
         }
-        Progress its = progress(node, own);
-        LaggingMirror known = behind.get(node);
-        if (known != null && !its.covers(known.others)) {
-            eviction.onMirrorLagging(node, known.lag, inSync.session(node) != null, others, areEnough);
+        Progress mirrorProgress = progress(node, leaderProgress);
+        LaggingMirror lagging = laggingMirrors.get(node);
+        if (lagging != null && !mirrorProgress.hasReached(lagging.target)) {
+            eviction.onMirrorLagging(node, lagging.lag, inSync.session(node) != null, otherNodes, isSufficient);
             return;
         }
-        Progress enough = reachedBy(kept - 1, others, own);
-        if (!remote.isEmpty()) {
-            enough = enough.min(
-                    reachedBy(1, others.stream().filter(remote::contains).toList(), own));
+        Progress threshold = reachedBy(minInSync - 1, otherNodes, leaderProgress);
+        if (!otherZoneNodes.isEmpty()) {
+            threshold = threshold.min(reachedBy(
+                    1, otherNodes.stream().filter(otherZoneNodes::contains).toList(), leaderProgress));
         }
-        if (its.covers(enough)) {
-            behind.remove(node);
+        if (mirrorProgress.hasReached(threshold)) {
+            laggingMirrors.remove(node);
         } else {
-            behind.put(node, new LaggingMirror(enough, new MirrorEviction.LagState()));
+            laggingMirrors.put(node, new LaggingMirror(threshold, new MirrorEviction.LagState()));
         }
     }
 
-    private List<Integer> mirrorsBut(int except) {
+    private List<Integer> inSyncMirrorsExcept(int excludedNode) {
         ReplicaSet placement = inSync.placement();
         List<Integer> nodes = new ArrayList<>();
-        for (ReplicaSet.Replica each : placement.replicas()) {
-            if (each.isInSync() && each.node() != placement.leader() && each.node() != except) {
-                nodes.add(each.node());
+        for (ReplicaSet.Replica replica : placement.replicas()) {
+            if (replica.isInSync() && replica.node() != placement.leader() && replica.node() != excludedNode) {
+                nodes.add(replica.node());
             }
         }
         return nodes;
@@ -93,40 +93,41 @@ final class MirrorLagDetector {
     }
 
     /** The furthest point that so many of these mirrors have reached. */
-    private Progress reachedBy(int count, List<Integer> mirrors, Progress own) {
+    private Progress reachedBy(int count, List<Integer> mirrors, Progress leaderProgress) {
         return new Progress(
-                reachedBy(count, mirrors, each -> progress(each, own).received()),
-                reachedBy(count, mirrors, each -> progress(each, own).durable()));
+                reachedBy(count, mirrors, each -> progress(each, leaderProgress).received()),
+                reachedBy(count, mirrors, each -> progress(each, leaderProgress).durable()));
     }
 
-    private static MessageId reachedBy(int count, List<Integer> mirrors, Function<Integer, MessageId> point) {
-        List<MessageId> points = new ArrayList<>();
-        mirrors.forEach(each -> points.add(point.apply(each)));
-        points.sort(null);
-        return points.get(points.size() - count);
+    private static MessageId reachedBy(int count, List<Integer> mirrors, Function<Integer, MessageId> positionOf) {
+        List<MessageId> positions = new ArrayList<>();
+        mirrors.forEach(each -> positions.add(positionOf.apply(each)));
+        positions.sort(null);
+        return positions.get(positions.size() - count);
     }
 
     /** A mirror counts as no further than the leader, whose disk every confirm waits for anyway. */
-    private Progress progress(int node, Progress own) {
+    private Progress progress(int node, Progress leaderProgress) {
         MirrorSession session = inSync.session(node);
         return session == null
                 ? new Progress(MessageId.ZERO, MessageId.ZERO)
-                : new Progress(session.received, session.durable.min(own.durable()));
+                : new Progress(session.received, session.durable.min(leaderProgress.durable()));
     }
 
     /** Nothing waits, or no mirror can be spared. */
     void clear() {
-        behind.clear();
+        laggingMirrors.clear();
     }
 
-    void endBackOffs() {
-        inSync.sessions().forEach(each -> eviction.endBackOff(each.node()));
+    void endBackoffs() {
+        inSync.sessions().forEach(session -> eviction.endBackoff(session.node()));
     }
 
     /** Whether a complete mirror must wait out its backoff. It need not if it would be the only copy in another zone. */
-    boolean isHeldBack(MirrorSession session) {
-        return eviction.isHeldBack(session.node(), session.id.boot())
+    boolean isInBackoff(MirrorSession session) {
+        return eviction.isInBackoff(session.node(), session.id.boot())
                 && (eviction.sharesZone(session.node())
-                        || !inOtherZones(mirrorsBut(ReplicaSet.NOBODY)).isEmpty());
+                        || !inOtherZones(inSyncMirrorsExcept(ReplicaSet.NO_NODE))
+                                .isEmpty());
     }
 }

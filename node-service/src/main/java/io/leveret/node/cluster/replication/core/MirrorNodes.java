@@ -8,11 +8,11 @@ public interface MirrorNodes {
     /**
      * The link to a node.
      *
-     * @param reads changes whenever anything arrives from the node
-     * @param turns changes whenever the link's own event loop has handled a probe
+     * @param readCount changes whenever anything arrives from the node
+     * @param probeCount changes whenever the link's own event loop has handled a probe
      * @param isBusy whether the node may still be receiving or storing a large amount of data from this one
      */
-    record LinkSample(long boot, long reads, long turns, long roundTripNanos, boolean isBusy) {}
+    record LinkSample(long boot, long readCount, long probeCount, long roundTripNanos, boolean isBusy) {}
 
     /** Asks the node for a sign of life. Returns null while too little is known to judge it, or it cannot be evicted. */
     @Nullable

@@ -32,7 +32,7 @@ public final class MirrorSession {
 
     MessageId received = MessageId.ZERO;
     MessageId durable = MessageId.ZERO;
-    boolean hasAnswered;
+    boolean hasAcked;
     /** Whether the mirror has once answered all events within the mirror deadline in this session. */
     boolean hasCaughtUp;
 
@@ -40,19 +40,19 @@ public final class MirrorSession {
      * How many control messages were sent. The two fields below: how many of them the mirror has received, and has on
      * disk.
      */
-    long controls;
+    long sentControlCount;
 
-    long answeredControls;
-    long durableControls;
+    long ackedControlCount;
+    long durableControlCount;
 
     /** The last id to be compared. Later events come from this leader. */
-    MessageId limit = MessageId.ZERO;
+    MessageId compareUpTo = MessageId.ZERO;
     /** The mirror may join when this event is committed, because a member cannot undo its base. */
     MessageId joinAfter = MessageId.ZERO;
     /** Whether all ranges were compared. */
     boolean isCompared;
     /** Messages that the leader has, and that the mirror lacks and was not sent yet. */
-    IdRangeSet missing = new IdRangeSet();
+    IdRangeSet missingIds = new IdRangeSet();
     /** Whether messages are being read for a backfill. */
     boolean isReading;
     /** Whether the mirror is getting the messages that it lacks. With ha-sync-mode manual that needs sync_queue. */
@@ -61,12 +61,12 @@ public final class MirrorSession {
      * Messages that an abandoned replica has and the leader does not. It drops them when everything that it had is safe
      * elsewhere.
      */
-    IdRangeSet laterDrop = new IdRangeSet();
+    IdRangeSet deferredDropIds = new IdRangeSet();
 
-    /** Merge-back: ids up to {@code wantedTo} whose messages the leader still needs from the mirror. */
-    IdRangeSet wanted = new IdRangeSet();
+    /** Merge-back: ids up to {@code mergeRangeEnd} whose messages the leader still needs from the mirror. */
+    IdRangeSet idsToMerge = new IdRangeSet();
 
-    MessageId wantedTo = MessageId.ZERO;
+    MessageId mergeRangeEnd = MessageId.ZERO;
 
     MirrorSession(int node, SessionId id, Stage stage) {
         this.node = node;
@@ -98,21 +98,25 @@ public final class MirrorSession {
     }
 
     /** How many events the mirror was sent and has not answered, of the epoch in which the log ends. */
-    public long unansweredEvents(MessageId end) {
-        MessageId has = received.compareTo(limit) > 0 ? received : limit;
-        if (!isStreaming() || has.compareTo(end) >= 0) {
+    public long unackedEvents(MessageId logEnd) {
+        MessageId ackedUpTo = received.compareTo(compareUpTo) > 0 ? received : compareUpTo;
+        if (!isStreaming() || ackedUpTo.compareTo(logEnd) >= 0) {
             return 0;
         }
-        return has.epoch() == end.epoch() ? end.index() - has.index() : end.index();
+        return ackedUpTo.epoch() == logEnd.epoch() ? logEnd.index() - ackedUpTo.index() : logEnd.index();
     }
 
     /** How many messages the mirror lacks. */
     public long missingCount() {
-        return missing.size();
+        return missingIds.size();
     }
 
     /** Whether the mirror has received everything that it lacked. */
     boolean isComplete() {
-        return isStreaming() && isCompared && missing.isEmpty() && !isReading && answeredControls == controls;
+        return isStreaming()
+                && isCompared
+                && missingIds.isEmpty()
+                && !isReading
+                && ackedControlCount == sentControlCount;
     }
 }

@@ -5,7 +5,7 @@ package io.leveret.node.cluster.replication.core;
  */
 final class OriginChannel {
     /** The value of {@code session} while none is open. */
-    static final long NONE = -1;
+    static final long NO_SESSION = -1;
 
     final ChannelKey key;
     /** For dead letters: the incarnation of their source, and the epoch of its leader. Else 0. */
@@ -15,11 +15,11 @@ final class OriginChannel {
     /** The session that is open. */
     long session;
     /** The number of the last publish of the session. */
-    long lastArrived;
+    long lastReceivedNumber;
     /** Answers gathered into one: numbers from..to, when {@code to} is not 0. */
-    long gatheredFrom;
+    long confirmRangeStart;
 
-    long gatheredTo;
+    long confirmRangeEnd;
 
     OriginChannel(ChannelKey key) {
         this.key = key;

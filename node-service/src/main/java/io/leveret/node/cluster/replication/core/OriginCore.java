@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  * caller.
  */
 public final class OriginCore {
-    private static final int START = 1;
+    private static final int INITIAL_CAPACITY = 1;
     /** About a century. */
     private static final long NO_DEADLINE = Long.MAX_VALUE / 3;
     /** How long a closed channel tries to tell the leader so: a minute. */
-    private static final long CLOSE_NANOS_MAX = 60_000_000_000L;
+    private static final long CLOSE_TIMEOUT_NANOS = 60_000_000_000L;
 
     private final ChannelKey channel;
     private final OriginOutput output;
@@ -40,19 +40,19 @@ public final class OriginCore {
      * A ring of the unanswered publishes, oldest first. The content is a message, or the ids that a transaction acked.
      * An answered entry has no content, and leaves the ring when it is the oldest.
      */
-    private long[] numbers = new long[START];
+    private long[] numbers = new long[INITIAL_CAPACITY];
 
-    private @Nullable Object[] contents = new Object[START];
+    private @Nullable Object[] payloads = new Object[INITIAL_CAPACITY];
     /** The epoch in which it was sent first; 0: it was not sent. */
-    private long[] sentFirst = new long[START];
+    private long[] firstSentEpochs = new long[INITIAL_CAPACITY];
 
-    private long[] deadlines = new long[START];
+    private long[] deadlines = new long[INITIAL_CAPACITY];
     private int head;
     private int count;
-    private int unanswered;
-    private long last;
+    private int pendingCount;
+    private long lastNumber;
 
-    private int leader = ReplicaSet.NOBODY;
+    private int leader = ReplicaSet.NO_NODE;
     private long epoch;
     private long connection;
     private long session;
@@ -92,8 +92,8 @@ public final class OriginCore {
     }
 
     /** How many publishes are not answered yet. */
-    public int unanswered() {
-        return unanswered;
+    public int pendingCount() {
+        return pendingCount;
     }
 
     /** Adds a publish. Its number must be higher than all before. */
@@ -111,13 +111,13 @@ public final class OriginCore {
         add(number, ids, false, nowNanos);
     }
 
-    private void add(long number, Object content, boolean wasSent, long nowNanos) {
-        if (number <= last) {
-            throw new IllegalStateException("publish " + number + " after " + last);
+    private void add(long number, Object payload, boolean wasSent, long nowNanos) {
+        if (number <= lastNumber) {
+            throw new IllegalStateException("publish " + number + " after " + lastNumber);
         }
-        last = number;
+        lastNumber = number;
         if (isDeleted) {
-            output.answered(number, true);
+            output.onResult(number, true);
             return;
         }
         if (count == numbers.length) {
@@ -125,10 +125,10 @@ public final class OriginCore {
         }
         int slot = slot(count++);
         numbers[slot] = number;
-        contents[slot] = content;
-        sentFirst[slot] = wasSent ? OriginMessage.Publish.BEFORE_ALL_EPOCHS : 0;
+        payloads[slot] = payload;
+        firstSentEpochs[slot] = wasSent ? OriginMessage.Publish.BEFORE_ALL_EPOCHS : 0;
         deadlines[slot] = nowNanos + deadlineNanos;
-        unanswered++;
+        pendingCount++;
         if (isOpen) {
             send(slot);
         }
@@ -137,40 +137,40 @@ public final class OriginCore {
     /**
      * Where the queue is led now.
      *
-     * @param leaderNode {@link ReplicaSet#NOBODY} while it cannot be reached
+     * @param leaderNode {@link ReplicaSet#NO_NODE} while it cannot be reached
      * @param connectionNumber names the connection to that node; another number is another connection
      */
-    public void leader(int leaderNode, long leaderEpoch, long connectionNumber) {
+    public void updateLeader(int leaderNode, long leaderEpoch, long connectionNumber) {
         if (leaderNode == leader && leaderEpoch == epoch && connectionNumber == connection) {
             return;
         }
-        if (!rules.has(ProtocolRule.OWN_PUBLISHES_ARE_KEPT) && leader == channel.node()) {
+        if (!rules.isEnabled(ProtocolRule.OWN_PUBLISHES_ARE_KEPT) && leader == channel.node()) {
             dropSent();
         }
         leader = leaderNode;
         epoch = leaderEpoch;
         connection = connectionNumber;
         isOpen = false;
-        open();
+        openSession();
     }
 
     /** Opens a new session with the same leader, if it refused the last one. Call it some time after a NotLeader. */
     public void retry() {
         if (!isOpen) {
-            open();
+            openSession();
         }
     }
 
     /** What a leader on this node would have taken with it. */
     private void dropSent() {
-        while (count > 0 && sentFirst[head] != 0) {
-            contents[head] = null;
-            tidy();
+        while (count > 0 && firstSentEpochs[head] != 0) {
+            payloads[head] = null;
+            removeCompleted();
         }
     }
 
-    private void open() {
-        if (leader == ReplicaSet.NOBODY || isFinished || isDeleted) {
+    private void openSession() {
+        if (leader == ReplicaSet.NO_NODE || isFinished || isDeleted) {
             return;
         }
         isOpen = true;
@@ -181,11 +181,11 @@ public final class OriginCore {
                 source == null
                         ? new OriginMessage.Open(channel, epoch, session)
                         : new OriginMessage.Open(channel, epoch, session, source.incarnation(), source.epoch()));
-        if (rules.has(ProtocolRule.RESEND_IN_ORDER)) {
+        if (rules.isEnabled(ProtocolRule.RESEND_IN_ORDER)) {
             resend();
         } else {
-            for (int at = count - 1; at >= 0 && isOpen; at--) {
-                send(slot(at));
+            for (int i = count - 1; i >= 0 && isOpen; i--) {
+                send(slot(i));
             }
         }
         closeIfEmpty();
@@ -196,36 +196,37 @@ public final class OriginCore {
      * So each place is looked up anew.
      */
     private void resend() {
-        int at = 0;
-        while (isOpen && at < count) {
-            long number = numbers[slot(at)];
-            send(slot(at));
-            at = lowerBound(number + 1);
+        int i = 0;
+        while (isOpen && i < count) {
+            long number = numbers[slot(i)];
+            send(slot(i));
+            i = lowerBound(number + 1);
         }
     }
 
     private void send(int slot) {
-        Object content = contents[slot];
-        long firstEpoch = sentFirst[slot];
+        Object payload = payloads[slot];
+        long firstEpoch = firstSentEpochs[slot];
         if (firstEpoch == 0) {
-            sentFirst[slot] = epoch;
+            firstSentEpochs[slot] = epoch;
         }
-        if (content instanceof Message message) {
-            long again = rules.has(ProtocolRule.RESEND_IS_FLAGGED) ? firstEpoch : 0;
+        if (payload instanceof Message message) {
+            long reportedEpoch = rules.isEnabled(ProtocolRule.RESEND_IS_FLAGGED) ? firstEpoch : 0;
             output.send(
                     leader,
-                    new OriginMessage.Publish(channel, epoch, session, numbers[slot], numbers[head], again, message));
-        } else if (content instanceof IdRangeSet ids) {
+                    new OriginMessage.Publish(
+                            channel, epoch, session, numbers[slot], numbers[head], reportedEpoch, message));
+        } else if (payload instanceof IdRangeSet ids) {
             output.send(leader, new OriginMessage.Settle(channel, epoch, session, numbers[slot], ids));
         }
     }
 
     /** Takes an answer, or the refusal of a session. After a refusal call {@link #retry} in a while. */
-    public void received(OriginMessage.ToOrigin message) {
-        if (message instanceof OriginMessage.PublishResult answered) {
-            answered(answered.from(), answered.to(), answered.isConfirmed());
-        } else if (message instanceof OriginMessage.NotLeader refused) {
-            if (refused.session() == session && refused.epoch() == epoch) {
+    public void onMessage(OriginMessage.ToOrigin message) {
+        if (message instanceof OriginMessage.PublishResult response) {
+            completeRange(response.from(), response.to(), response.isConfirmed());
+        } else if (message instanceof OriginMessage.NotLeader notLeader) {
+            if (notLeader.session() == session && notLeader.epoch() == epoch) {
                 isOpen = false;
             }
         }
@@ -236,31 +237,31 @@ public final class OriginCore {
         return isOpen;
     }
 
-    private void answered(long from, long to, boolean isConfirmed) {
-        for (int at = lowerBound(from); at < count; at++) {
-            int slot = slot(at);
+    private void completeRange(long from, long to, boolean isConfirmed) {
+        for (int i = lowerBound(from); i < count; i++) {
+            int slot = slot(i);
             if (numbers[slot] > to) {
                 break;
             }
             settle(slot, isConfirmed);
         }
-        if (isClosing && isCloseSent && from <= last + 1 && to > last) {
+        if (isClosing && isCloseSent && from <= lastNumber + 1 && to > lastNumber) {
             finish();
             return;
         }
-        tidy();
+        removeCompleted();
     }
 
     private void settle(int slot, boolean isConfirmed) {
-        if (contents[slot] != null) {
-            contents[slot] = null;
-            unanswered--;
-            output.answered(numbers[slot], isConfirmed);
+        if (payloads[slot] != null) {
+            payloads[slot] = null;
+            pendingCount--;
+            output.onResult(numbers[slot], isConfirmed);
         }
     }
 
-    private void tidy() {
-        while (count > 0 && contents[head] == null) {
+    private void removeCompleted() {
+        while (count > 0 && payloads[head] == null) {
             head = (head + 1) & (numbers.length - 1);
             count--;
         }
@@ -276,22 +277,22 @@ public final class OriginCore {
         }
         if (isClosing && count == 0 && !hasCloseDeadline) {
             hasCloseDeadline = true;
-            closeDeadline = nowNanos + Math.min(deadlineNanos, CLOSE_NANOS_MAX);
+            closeDeadline = nowNanos + Math.min(deadlineNanos, CLOSE_TIMEOUT_NANOS);
         }
         // The leader need not be told: it forgets the channel when this node restarts.
         if (hasCloseDeadline && closeDeadline - nowNanos <= 0) {
             finish();
             return;
         }
-        tidy();
+        removeCompleted();
     }
 
     /** The queue was deleted. Its publishes are confirmed, as if their messages had been consumed. */
-    public void deleted() {
+    public void onQueueDeleted() {
         isDeleted = true;
         isOpen = false;
-        for (int at = 0; at < count; at++) {
-            settle(slot(at), true);
+        for (int i = 0; i < count; i++) {
+            settle(slot(i), true);
         }
         count = 0;
         if (isClosing) {
@@ -303,7 +304,7 @@ public final class OriginCore {
      * Tells the target that dead letters have left their source for good. A target that is not reached remembers them
      * until a later floor passes them.
      */
-    public void deadLettersSettled(MessageId floor, IdRangeSet deadLetters) {
+    public void sendDeadLettersSettled(MessageId floor, IdRangeSet deadLetters) {
         if (isOpen && source != null) {
             output.send(
                     leader,
@@ -313,10 +314,10 @@ public final class OriginCore {
     }
 
     /** Forgets what is unanswered, because somebody else publishes it again. No answers follow. */
-    public void drop() {
-        Arrays.fill(contents, null);
-        unanswered = 0;
-        tidy();
+    public void discardPending() {
+        Arrays.fill(payloads, null);
+        pendingCount = 0;
+        removeCompleted();
     }
 
     /**
@@ -326,7 +327,7 @@ public final class OriginCore {
     public void close() {
         isClosing = true;
         if (source != null) {
-            drop();
+            discardPending();
         }
         closeIfEmpty();
     }
@@ -335,11 +336,11 @@ public final class OriginCore {
         if (!isClosing || count > 0 || isFinished) {
             return;
         }
-        if (last == 0) {
+        if (lastNumber == 0) {
             finish();
         } else if (isOpen && !isCloseSent) {
             isCloseSent = true;
-            output.send(leader, new OriginMessage.Close(channel, epoch, session, last + 1));
+            output.send(leader, new OriginMessage.Close(channel, epoch, session, lastNumber + 1));
         }
     }
 
@@ -347,7 +348,7 @@ public final class OriginCore {
         if (!isFinished) {
             isFinished = true;
             isOpen = false;
-            output.finished();
+            output.onFinished();
         }
     }
 
@@ -365,30 +366,30 @@ public final class OriginCore {
         return low;
     }
 
-    private int slot(int at) {
-        return (head + at) & (numbers.length - 1);
+    private int slot(int i) {
+        return (head + i) & (numbers.length - 1);
     }
 
     private void grow() {
-        int first = numbers.length - head;
-        long[] moreNumbers = new long[2 * count];
-        @Nullable Object[] moreContents = new Object[2 * count];
-        long[] moreSent = new long[2 * count];
-        long[] moreDeadlines = new long[2 * count];
-        copyTwice(numbers, moreNumbers, first);
-        copyTwice(contents, moreContents, first);
-        copyTwice(sentFirst, moreSent, first);
-        copyTwice(deadlines, moreDeadlines, first);
-        numbers = moreNumbers;
-        contents = moreContents;
-        sentFirst = moreSent;
-        deadlines = moreDeadlines;
+        int headLength = numbers.length - head;
+        long[] newNumbers = new long[2 * count];
+        @Nullable Object[] newPayloads = new Object[2 * count];
+        long[] newFirstSentEpochs = new long[2 * count];
+        long[] newDeadlines = new long[2 * count];
+        copyRing(numbers, newNumbers, headLength);
+        copyRing(payloads, newPayloads, headLength);
+        copyRing(firstSentEpochs, newFirstSentEpochs, headLength);
+        copyRing(deadlines, newDeadlines, headLength);
+        numbers = newNumbers;
+        payloads = newPayloads;
+        firstSentEpochs = newFirstSentEpochs;
+        deadlines = newDeadlines;
         head = 0;
     }
 
     @SuppressWarnings("SuspiciousSystemArraycopy") // both arguments are always arrays of the same type
-    private void copyTwice(Object ring, Object larger, int first) {
-        System.arraycopy(ring, head, larger, 0, first);
-        System.arraycopy(ring, 0, larger, first, head);
+    private void copyRing(Object ring, Object target, int headLength) {
+        System.arraycopy(ring, head, target, 0, headLength);
+        System.arraycopy(ring, 0, target, headLength, head);
     }
 }

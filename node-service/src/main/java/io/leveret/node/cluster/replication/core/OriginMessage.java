@@ -49,10 +49,10 @@ public sealed interface OriginMessage {
         static final long BEFORE_ALL_EPOCHS = -1;
 
         /** The same publish for a queue that stores every message. */
-        Publish persistent() {
+        Publish asPersistent() {
             return message.isPersistent()
                     ? this
-                    : new Publish(channel, epoch, session, number, floor, firstEpoch, message.persistent());
+                    : new Publish(channel, epoch, session, number, floor, firstEpoch, message.asPersistent());
         }
     }
 

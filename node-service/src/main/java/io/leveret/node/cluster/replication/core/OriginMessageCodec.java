@@ -28,13 +28,13 @@ public final class OriginMessageCodec {
     private static final int OPEN = 1;
     private static final int PUBLISH = 2;
     private static final int CLOSE = 3;
-    private static final int ANSWERED = 4;
+    private static final int PUBLISH_RESULT = 4;
     private static final int NOT_LEADER = 5;
     private static final int SETTLE = 6;
-    private static final int LETTERS_SETTLED = 7;
+    private static final int DEAD_LETTERS_SETTLED = 7;
 
     private static final int IS_PERSISTENT = 2;
-    private static final int IS_NAMED = 4;
+    private static final int HAS_PUBLISH_ID = 4;
 
     private OriginMessageCodec() {}
 
@@ -47,90 +47,93 @@ public final class OriginMessageCodec {
 
     private static void writeHead(RecordWriter out, OriginMessage message) {
         if (message instanceof OriginMessage.Open open) {
-            start(out, OPEN, open.channel());
-            out.putVar(open.epoch());
-            out.putVar(open.session());
-            out.putVar(open.source());
-            out.putVar(open.sourceEpoch());
+            writePrefix(out, OPEN, open.channel());
+            out.putVarint(open.epoch());
+            out.putVarint(open.session());
+            out.putVarint(open.source());
+            out.putVarint(open.sourceEpoch());
         } else if (message instanceof OriginMessage.Publish publish) {
             writePublish(out, publish);
         } else if (message instanceof OriginMessage.Settle settle) {
-            start(out, SETTLE, settle.channel());
-            out.putVar(settle.epoch());
-            out.putVar(settle.session());
-            out.putVar(settle.number());
-            out.putRuns(settle.ids());
+            writePrefix(out, SETTLE, settle.channel());
+            out.putVarint(settle.epoch());
+            out.putVarint(settle.session());
+            out.putVarint(settle.number());
+            out.putRanges(settle.ids());
         } else if (message instanceof OriginMessage.Close close) {
-            start(out, CLOSE, close.channel());
-            out.putVar(close.epoch());
-            out.putVar(close.session());
-            out.putVar(close.number());
-        } else if (message instanceof OriginMessage.PublishResult answered) {
-            start(out, ANSWERED, answered.channel());
-            out.putVar(answered.from());
-            out.putVar(answered.to());
-            out.putByte(answered.isConfirmed() ? 1 : 0);
-        } else if (message instanceof OriginMessage.NotLeader refused) {
-            start(out, NOT_LEADER, refused.channel());
-            out.putVar(refused.epoch());
-            out.putVar(refused.session());
+            writePrefix(out, CLOSE, close.channel());
+            out.putVarint(close.epoch());
+            out.putVarint(close.session());
+            out.putVarint(close.number());
+        } else if (message instanceof OriginMessage.PublishResult result) {
+            writePrefix(out, PUBLISH_RESULT, result.channel());
+            out.putVarint(result.from());
+            out.putVarint(result.to());
+            out.putByte(result.isConfirmed() ? 1 : 0);
+        } else if (message instanceof OriginMessage.NotLeader notLeader) {
+            writePrefix(out, NOT_LEADER, notLeader.channel());
+            out.putVarint(notLeader.epoch());
+            out.putVarint(notLeader.session());
         } else if (message instanceof OriginMessage.DeadLettersSettled settled) {
-            start(out, LETTERS_SETTLED, settled.channel());
-            out.putVar(settled.epoch());
-            out.putVar(settled.session());
-            out.putVar(settled.source());
+            writePrefix(out, DEAD_LETTERS_SETTLED, settled.channel());
+            out.putVarint(settled.epoch());
+            out.putVarint(settled.session());
+            out.putVarint(settled.source());
             out.putId(settled.floor());
-            out.putRuns(settled.deadLetters());
+            out.putRanges(settled.deadLetters());
         }
     }
 
     private static void writePublish(RecordWriter out, OriginMessage.Publish publish) {
-        start(out, PUBLISH, publish.channel());
-        out.putVar(publish.epoch());
-        out.putVar(publish.session());
-        out.putVar(publish.number());
-        out.putVar(publish.floor());
-        Message body = publish.message();
-        PublishId name = body.origin();
-        out.putVar(publish.firstEpoch());
-        out.putByte((body.isPersistent() ? IS_PERSISTENT : 0) | (name != null ? IS_NAMED : 0));
-        if (name != null) {
-            DedupeTables.writeOrigin(out, name);
+        writePrefix(out, PUBLISH, publish.channel());
+        out.putVarint(publish.epoch());
+        out.putVarint(publish.session());
+        out.putVarint(publish.number());
+        out.putVarint(publish.floor());
+        Message message = publish.message();
+        PublishId publishId = message.origin();
+        out.putVarint(publish.firstEpoch());
+        out.putByte((message.isPersistent() ? IS_PERSISTENT : 0) | (publishId != null ? HAS_PUBLISH_ID : 0));
+        if (publishId != null) {
+            DedupeTables.writePublishId(out, publishId);
         }
-        out.putText(body.exchange());
-        out.putText(body.routingKey());
-        out.putVar(body.header().length);
-        out.putVar(body.body().length);
+        out.putText(message.exchange());
+        out.putText(message.routingKey());
+        out.putVarint(message.header().length);
+        out.putVarint(message.body().length);
     }
 
-    private static void start(RecordWriter out, int type, ChannelKey channel) {
+    private static void writePrefix(RecordWriter out, int type, ChannelKey channel) {
         out.putByte(type);
-        out.putVar(channel.node());
-        out.putVar(channel.boot());
-        out.putVar(channel.channel());
+        out.putVarint(channel.node());
+        out.putVarint(channel.boot());
+        out.putVarint(channel.channel());
     }
 
     /** Reads one message from a heap buffer, to its end. @throws CodecException when the bytes are not one */
-    public static OriginMessage decode(ByteBuffer source) {
-        return decode(source, null);
+    public static OriginMessage decode(ByteBuffer buffer) {
+        return decode(buffer, null);
     }
 
     /** @param sharedBody the body of a publish, if the link has carried it apart from the frame */
-    public static OriginMessage decode(ByteBuffer source, byte @Nullable [] sharedBody) {
-        RecordReader in = new RecordReader(source.array(), source.arrayOffset() + source.position(), source.remaining())
+    public static OriginMessage decode(ByteBuffer buffer, byte @Nullable [] sharedBody) {
+        RecordReader in = new RecordReader(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining())
                 .withTrailer(sharedBody);
         int type = in.getByte();
-        ChannelKey channel = new ChannelKey(in.getInt(), in.getVar(), in.getVar());
+        ChannelKey channel = new ChannelKey(in.getInt(), in.getVarint(), in.getVarint());
         OriginMessage message = switch (type) {
-            case OPEN -> new OriginMessage.Open(channel, in.getVar(), in.getVar(), in.getVar(), in.getVar());
+            case OPEN ->
+                new OriginMessage.Open(channel, in.getVarint(), in.getVarint(), in.getVarint(), in.getVarint());
             case PUBLISH -> readPublish(channel, in, sharedBody != null);
-            case SETTLE -> new OriginMessage.Settle(channel, in.getVar(), in.getVar(), in.getVar(), readIds(in));
-            case CLOSE -> new OriginMessage.Close(channel, in.getVar(), in.getVar(), in.getVar());
-            case ANSWERED -> new OriginMessage.PublishResult(channel, in.getVar(), in.getVar(), in.getFlag());
-            case NOT_LEADER -> new OriginMessage.NotLeader(channel, in.getVar(), in.getVar());
-            case LETTERS_SETTLED ->
+            case SETTLE ->
+                new OriginMessage.Settle(channel, in.getVarint(), in.getVarint(), in.getVarint(), readIds(in));
+            case CLOSE -> new OriginMessage.Close(channel, in.getVarint(), in.getVarint(), in.getVarint());
+            case PUBLISH_RESULT ->
+                new OriginMessage.PublishResult(channel, in.getVarint(), in.getVarint(), in.getFlag());
+            case NOT_LEADER -> new OriginMessage.NotLeader(channel, in.getVarint(), in.getVarint());
+            case DEAD_LETTERS_SETTLED ->
                 new OriginMessage.DeadLettersSettled(
-                        channel, in.getVar(), in.getVar(), in.getVar(), in.getId(), in.getRuns());
+                        channel, in.getVarint(), in.getVarint(), in.getVarint(), in.getId(), in.getRanges());
             default -> throw new CodecException("an origin message of type " + type);
         };
         in.expectEnd();
@@ -138,7 +141,7 @@ public final class OriginMessageCodec {
     }
 
     private static IdRangeSet readIds(RecordReader in) {
-        IdRangeSet ids = in.getRuns();
+        IdRangeSet ids = in.getRanges();
         if (ids.size() == Long.MAX_VALUE) {
             throw new CodecException("settled ids in a run that crosses epochs");
         }
@@ -146,24 +149,30 @@ public final class OriginMessageCodec {
     }
 
     private static OriginMessage.Publish readPublish(ChannelKey channel, RecordReader in, boolean isShared) {
-        long epoch = in.getVar();
-        long session = in.getVar();
-        long number = in.getVar();
-        long floor = in.getVar();
-        long firstEpoch = in.getVar();
+        long epoch = in.getVarint();
+        long session = in.getVarint();
+        long number = in.getVarint();
+        long floor = in.getVarint();
+        long firstEpoch = in.getVarint();
         int flags = in.getByte();
-        if ((flags & ~(IS_PERSISTENT | IS_NAMED)) != 0) {
+        if ((flags & ~(IS_PERSISTENT | HAS_PUBLISH_ID)) != 0) {
             throw new CodecException("unknown flags " + flags);
         }
-        PublishId name = (flags & IS_NAMED) != 0 ? DedupeTables.readOrigin(in) : null;
+        PublishId publishId = (flags & HAS_PUBLISH_ID) != 0 ? DedupeTables.readPublishId(in) : null;
         String exchange = in.getText();
         String routingKey = in.getText();
         int headerLength = in.getInt();
         int bodyLength = in.getInt();
         Message message = new Message(
                 exchange, routingKey, in.getRaw(headerLength), in.getRaw(bodyLength), (flags & IS_PERSISTENT) != 0);
-        Message named = name == null ? message : message.withOrigin(name);
+        Message messageWithId = publishId == null ? message : message.withOrigin(publishId);
         return new OriginMessage.Publish(
-                channel, epoch, session, number, floor, firstEpoch, isShared ? named.shared() : named);
+                channel,
+                epoch,
+                session,
+                number,
+                floor,
+                firstEpoch,
+                isShared ? messageWithId.asShared() : messageWithId);
     }
 }

@@ -9,8 +9,8 @@ public interface OriginOutput {
     void send(int leader, OriginMessage.ToLeader message);
 
     /** The queue has answered a publish. Called once for each. */
-    void answered(long number, boolean isConfirmed);
+    void onResult(long number, boolean isConfirmed);
 
     /** The channel is closed and everything that it published is answered. The origin may be forgotten. */
-    void finished();
+    void onFinished();
 }

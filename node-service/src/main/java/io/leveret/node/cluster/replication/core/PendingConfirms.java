@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  * to a channel become one range. Owned by the queue's executor. Bound: as for the tail of {@link ReplicaState}.
  */
 final class PendingConfirms {
-    private static final int START = 2;
+    private static final int INITIAL_CAPACITY = 2;
 
-    private long[] epochs = new long[START];
-    private long[] indexes = new long[START];
-    private @Nullable OriginChannel[] channels = new OriginChannel[START];
-    private long[] numbers = new long[START];
-    private long[] previous = new long[START];
+    private long[] epochs = new long[INITIAL_CAPACITY];
+    private long[] indexes = new long[INITIAL_CAPACITY];
+    private @Nullable OriginChannel[] channels = new OriginChannel[INITIAL_CAPACITY];
+    private long[] numbers = new long[INITIAL_CAPACITY];
+    private long[] previousNumbers = new long[INITIAL_CAPACITY];
     private int head;
     private int count;
-    private final List<OriginChannel> gathering = new ArrayList<>();
+    private final List<OriginChannel> channelsToFlush = new ArrayList<>();
 
     boolean isEmpty() {
         return count == 0;
@@ -29,71 +29,72 @@ final class PendingConfirms {
     /**
      * Adds a publish behind all others.
      *
-     * @param point the event that must be committed; not before that of the last publish
-     * @param before the number that came before on the channel: two answers become one range only if nothing was
+     * @param awaitedEvent the event that must be committed; not before that of the last publish
+     * @param previousNumber the number that came before on the channel: two answers become one range only if nothing was
      *     between them
      */
-    void add(MessageId point, OriginChannel channel, long number, long before) {
+    void add(MessageId awaitedEvent, OriginChannel channel, long number, long previousNumber) {
         if (count == epochs.length) {
             grow();
         }
         int slot = (head + count++) & (epochs.length - 1);
-        epochs[slot] = point.epoch();
-        indexes[slot] = point.index();
+        epochs[slot] = awaitedEvent.epoch();
+        indexes[slot] = awaitedEvent.index();
         channels[slot] = channel;
         numbers[slot] = number;
-        previous[slot] = before;
+        previousNumbers[slot] = previousNumber;
     }
 
     /** Answers the publishes whose event is the point or lies before it. */
-    void release(MessageId point, boolean isConfirmed, LeaderOutput output) {
-        long epoch = point.epoch();
-        long index = point.index();
+    void completeUpTo(MessageId upTo, boolean isConfirmed, LeaderOutput output) {
+        long epoch = upTo.epoch();
+        long index = upTo.index();
         while (count > 0 && (epochs[head] < epoch || (epochs[head] == epoch && indexes[head] <= index))) {
             OriginChannel channel = channels[head];
             if (channel != null) {
-                gather(channel, numbers[head], previous[head], isConfirmed, output);
+                coalesce(channel, numbers[head], previousNumbers[head], isConfirmed, output);
             }
             channels[head] = null;
             head = (head + 1) & (epochs.length - 1);
             count--;
         }
-        for (OriginChannel each : gathering) {
-            output.answer(each.key, each.gatheredFrom, each.gatheredTo, isConfirmed);
-            each.gatheredTo = 0;
+        for (OriginChannel channel : channelsToFlush) {
+            output.sendResult(channel.key, channel.confirmRangeStart, channel.confirmRangeEnd, isConfirmed);
+            channel.confirmRangeEnd = 0;
         }
-        gathering.clear();
+        channelsToFlush.clear();
     }
 
-    private void gather(OriginChannel channel, long number, long before, boolean isConfirmed, LeaderOutput output) {
-        if (channel.gatheredTo == 0) {
-            gathering.add(channel);
-            channel.gatheredFrom = number;
-        } else if (channel.gatheredTo != before) {
-            output.answer(channel.key, channel.gatheredFrom, channel.gatheredTo, isConfirmed);
-            channel.gatheredFrom = number;
+    private void coalesce(
+            OriginChannel channel, long number, long previousNumber, boolean isConfirmed, LeaderOutput output) {
+        if (channel.confirmRangeEnd == 0) {
+            channelsToFlush.add(channel);
+            channel.confirmRangeStart = number;
+        } else if (channel.confirmRangeEnd != previousNumber) {
+            output.sendResult(channel.key, channel.confirmRangeStart, channel.confirmRangeEnd, isConfirmed);
+            channel.confirmRangeStart = number;
         }
-        channel.gatheredTo = number;
+        channel.confirmRangeEnd = number;
     }
 
     private void grow() {
-        epochs = unrolled(epochs);
-        indexes = unrolled(indexes);
-        numbers = unrolled(numbers);
-        previous = unrolled(previous);
-        int first = channels.length - head;
+        epochs = growRing(epochs);
+        indexes = growRing(indexes);
+        numbers = growRing(numbers);
+        previousNumbers = growRing(previousNumbers);
+        int headLength = channels.length - head;
         @Nullable OriginChannel[] larger = Arrays.copyOfRange(channels, head, head + 2 * channels.length);
-        System.arraycopy(channels, 0, larger, first, head);
+        System.arraycopy(channels, 0, larger, headLength, head);
         Arrays.fill(larger, channels.length, larger.length, null);
         channels = larger;
         head = 0;
     }
 
-    private long[] unrolled(long[] ring) {
+    private long[] growRing(long[] ring) {
         long[] larger = new long[2 * ring.length];
-        int first = ring.length - head;
-        System.arraycopy(ring, head, larger, 0, first);
-        System.arraycopy(ring, 0, larger, first, head);
+        int headLength = ring.length - head;
+        System.arraycopy(ring, head, larger, 0, headLength);
+        System.arraycopy(ring, 0, larger, headLength, head);
         return larger;
     }
 }

@@ -27,35 +27,36 @@ import java.util.concurrent.TimeUnit;
  * surely have the announcement, or the event that took it back, and nothing was delivered in between. In any other case
  * all messages that a leader inherits count as delivered.
  *
- * <p>Owned by the queue's executor. Time is given by the caller. Bound: {@link #RUNS_MAX} runs in an announcement.
+ * <p>Owned by the queue's executor. Time is given by the caller. Bound: {@link #MAX_ID_RANGES} runs in an announcement.
  */
 public final class PlannedMove {
     /** The times of a running broker. */
-    public static final Timeouts USUAL = new Timeouts(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(10));
+    public static final Timeouts DEFAULT_TIMEOUTS =
+            new Timeouts(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(10));
     /**
      * The most runs in an announcement. If there are more, it names one run for each epoch. Then some messages are
      * marked as redelivered that were not delivered.
      */
-    static final int RUNS_MAX = 4096;
+    static final int MAX_ID_RANGES = 4096;
 
     /**
      * How long a planned move may take.
      *
      * @param drainNanos how long consumers may settle their deliveries; the next leader delivers the rest again
-     * @param giveUpNanos how long after the beginning the leader takes the announcement back, because nobody has taken
+     * @param cancelAfterNanos how long after the beginning the leader takes the announcement back, because nobody has taken
      *     over
      */
-    public record Timeouts(long drainNanos, long giveUpNanos) {}
+    public record Timeouts(long drainNanos, long cancelAfterNanos) {}
 
     private final LeaderCore core;
     private final QueueLeader queue;
-    private final Runnable served;
-    private final Timeouts times;
+    private final Runnable onPhaseChange;
+    private final Timeouts timeouts;
     private final ProtocolRules rules;
     private Phase phase = Phase.IDLE;
-    private long since;
-    private boolean isForGood;
-    private MessageId takenBack = MessageId.ZERO;
+    private long startNanos;
+    private boolean isShutdown;
+    private MessageId cancellationEvent = MessageId.ZERO;
 
     private enum Phase {
         /** No move is under way. */
@@ -68,26 +69,26 @@ public final class PlannedMove {
         CANCELLING
     }
 
-    /** @param served called when {@link #mayDeliver} or {@link #mayPublish} changes */
-    public PlannedMove(LeaderCore core, QueueLeader queue, Runnable served, Timeouts times) {
+    /** @param onPhaseChange called when {@link #mayDeliver} or {@link #mayPublish} changes */
+    public PlannedMove(LeaderCore core, QueueLeader queue, Runnable onPhaseChange, Timeouts timeouts) {
         this.core = core;
         this.queue = queue;
-        this.served = served;
-        this.times = times;
+        this.onPhaseChange = onPhaseChange;
+        this.timeouts = timeouts;
         this.rules = core.rules();
     }
 
     /**
      * Begins a move, unless one is under way.
      *
-     * @param isForGoodNow whether the node stops: then the move is not given up after a time
+     * @param forShutdown whether the node stops: then the move is not given up after a time
      */
-    void begin(long nowNanos, boolean isForGoodNow) {
-        isForGood |= isForGoodNow;
+    void start(long nowNanos, boolean forShutdown) {
+        isShutdown |= forShutdown;
         if (phase == Phase.IDLE || phase == Phase.CANCELLING) {
             phase = Phase.DRAINING;
-            since = nowNanos;
-            served.run();
+            startNanos = nowNanos;
+            onPhaseChange.run();
         }
     }
 
@@ -96,12 +97,13 @@ public final class PlannedMove {
     }
 
     /** Whether a move has begun, and was not given up. */
-    public boolean isUnderWay() {
+    public boolean isInProgress() {
         return phase != Phase.IDLE;
     }
 
     public boolean mayDeliver() {
-        return phase == Phase.IDLE || (phase == Phase.ANNOUNCED && !rules.has(ProtocolRule.MOVE_STOPS_DELIVERIES));
+        return phase == Phase.IDLE
+                || (phase == Phase.ANNOUNCED && !rules.isEnabled(ProtocolRule.MOVE_STOPS_DELIVERIES));
     }
 
     public boolean mayPublish() {
@@ -111,46 +113,49 @@ public final class PlannedMove {
     /**
      * Takes the next step if it is due. Call it after each batch, and regularly.
      *
-     * @param isPossible whether another member of the in-sync set could lead
+     * @param hasSuccessor whether another member of the in-sync set could lead
      * @return whether the leadership may be moved now
      */
-    boolean advance(long nowNanos, boolean isPossible) {
-        long past = nowNanos - since;
-        if (phase == Phase.DRAINING && (queue.counts().unacked() == 0 || past >= times.drainNanos())) {
+    boolean advance(long nowNanos, boolean hasSuccessor) {
+        long elapsedNanos = nowNanos - startNanos;
+        if (phase == Phase.DRAINING && (queue.counts().unacked() == 0 || elapsedNanos >= timeouts.drainNanos())) {
             phase = Phase.ANNOUNCED;
-            core.announceMove(true, bounded(queue.delivered()));
-            served.run();
+            core.announceMove(true, limitRanges(queue.deliveredIds()));
+            onPhaseChange.run();
         }
-        if (phase == Phase.ANNOUNCED && (!isPossible || (!isForGood && past >= times.giveUpNanos()))) {
+        if (phase == Phase.ANNOUNCED
+                && (!hasSuccessor || (!isShutdown && elapsedNanos >= timeouts.cancelAfterNanos()))) {
             phase = Phase.CANCELLING;
-            takenBack = core.announceMove(false, new IdRangeSet());
-            served.run();
+            cancellationEvent = core.announceMove(false, new IdRangeSet());
+            onPhaseChange.run();
         }
-        if (phase == Phase.CANCELLING && isTakenBack()) {
+        if (phase == Phase.CANCELLING && isCancellationCommitted()) {
             phase = Phase.IDLE;
-            served.run();
+            onPhaseChange.run();
         }
-        return phase == Phase.ANNOUNCED && core.isQuiet();
+        return phase == Phase.ANNOUNCED && core.isQuiescent();
     }
 
-    private boolean isTakenBack() {
-        return !rules.has(ProtocolRule.CANCELLED_MOVE_WAITS_FOR_COMMIT)
-                || (core.committed().compareTo(takenBack) >= 0 && core.durable().compareTo(takenBack) >= 0);
+    private boolean isCancellationCommitted() {
+        return !rules.isEnabled(ProtocolRule.CANCELLED_MOVE_WAITS_FOR_COMMIT)
+                || (core.committed().compareTo(cancellationEvent) >= 0
+                        && core.durable().compareTo(cancellationEvent) >= 0);
     }
 
     /** The same ids, or more ids in fewer runs. */
-    public static IdRangeSet bounded(IdRangeSet delivered) {
-        if (delivered.runCount() <= RUNS_MAX) {
+    public static IdRangeSet limitRanges(IdRangeSet delivered) {
+        if (delivered.rangeCount() <= MAX_ID_RANGES) {
             return delivered;
         }
-        IdRangeSetBuilder coarse = new IdRangeSetBuilder();
-        int from = 0;
-        for (int run = 1; run <= delivered.runCount(); run++) {
-            if (run == delivered.runCount() || delivered.epoch(run) != delivered.epoch(from)) {
-                coarse.add(delivered.epoch(from), delivered.firstIndex(from), delivered.lastIndex(run - 1));
-                from = run;
+        IdRangeSetBuilder builder = new IdRangeSetBuilder();
+        int firstRange = 0;
+        for (int range = 1; range <= delivered.rangeCount(); range++) {
+            if (range == delivered.rangeCount() || delivered.epoch(range) != delivered.epoch(firstRange)) {
+                builder.add(
+                        delivered.epoch(firstRange), delivered.firstIndex(firstRange), delivered.lastIndex(range - 1));
+                firstRange = range;
             }
         }
-        return coarse.build();
+        return builder.build();
     }
 }

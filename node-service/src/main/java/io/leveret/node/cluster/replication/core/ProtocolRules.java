@@ -8,17 +8,17 @@ final class ProtocolRules {
     /** As in production. */
     static final ProtocolRules ALL = new ProtocolRules(EnumSet.noneOf(ProtocolRule.class));
 
-    private final Set<ProtocolRule> missing;
+    private final Set<ProtocolRule> disabled;
 
-    private ProtocolRules(Set<ProtocolRule> missing) {
-        this.missing = missing;
+    private ProtocolRules(Set<ProtocolRule> disabled) {
+        this.disabled = disabled;
     }
 
-    static ProtocolRules allBut(ProtocolRule first, ProtocolRule... more) {
-        return new ProtocolRules(EnumSet.of(first, more));
+    static ProtocolRules allExcept(ProtocolRule first, ProtocolRule... rest) {
+        return new ProtocolRules(EnumSet.of(first, rest));
     }
 
-    boolean has(ProtocolRule rule) {
-        return !missing.contains(rule);
+    boolean isEnabled(ProtocolRule rule) {
+        return !disabled.contains(rule);
     }
 }

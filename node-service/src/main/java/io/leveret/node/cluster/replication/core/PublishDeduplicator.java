@@ -13,32 +13,32 @@ final class PublishDeduplicator {
     private final ReplicaState state;
     private final LeaderOutput output;
     private final ProtocolRules rules;
-    private final long orderlySince;
+    private final long plannedSinceEpoch;
 
-    /** @param orderlySince see {@link Handover#orderlySince()} */
-    PublishDeduplicator(LeaderLog log, LeaderOutput output, long orderlySince, ProtocolRules rules) {
+    /** @param plannedSinceEpoch see {@link Handover#plannedSinceEpoch()} */
+    PublishDeduplicator(LeaderLog log, LeaderOutput output, long plannedSinceEpoch, ProtocolRules rules) {
         this.log = log;
         this.state = log.state();
         this.output = output;
         this.rules = rules;
-        this.orderlySince = orderlySince;
+        this.plannedSinceEpoch = plannedSinceEpoch;
     }
 
     /** @return the event that must be committed before the publish is confirmed; null if the publish is refused */
     @Nullable
-    MessageId take(OriginMessage.Publish publish, OriginChannel channel) {
+    MessageId process(OriginMessage.Publish publish, OriginChannel channel) {
         ChannelKey key = publish.channel();
         long number = publish.number();
-        PublishId deadLetter = publish.message().origin();
-        if (deadLetter != null) {
-            return deadLetter(publish, deadLetter, channel);
+        PublishId deadLetterId = publish.message().origin();
+        if (deadLetterId != null) {
+            return handleDeadLetter(publish, deadLetterId, channel);
         }
-        PublishId origin = new PublishId(key.node(), key.boot(), key.channel(), number);
-        DedupeChannel table = state.dedupe().channel(key);
-        if (table != null && (number <= table.highest || table.contains(number))) {
-            return secondCopy(publish, origin, table);
+        PublishId publishId = new PublishId(key.node(), key.boot(), key.channel(), number);
+        DedupeChannel table = state.dedupeTables().channel(key);
+        if (table != null && (number <= table.highestNumber || table.contains(number))) {
+            return handleResend(publish, publishId, table);
         }
-        return accept(publish, origin);
+        return accept(publish, publishId);
     }
 
     /**
@@ -46,45 +46,47 @@ final class PublishDeduplicator {
      * copy, and is confirmed when everything that this leader holds is committed. Otherwise the first copy was refused
      * or lost. To accept this one now would change the order, and to confirm it would lose it.
      */
-    private @Nullable MessageId secondCopy(OriginMessage.Publish publish, PublishId origin, DedupeChannel table) {
-        MessageId held = table.get(publish.number());
-        if (held != null && (state.known().contains(held) || !rules.has(ProtocolRule.DEDUPE_COUNTS_KNOWN_ONLY))) {
-            return held(publish, origin, held);
+    private @Nullable MessageId handleResend(OriginMessage.Publish publish, PublishId publishId, DedupeChannel table) {
+        MessageId acceptedId = table.get(publish.number());
+        if (acceptedId != null
+                && (state.knownIds().contains(acceptedId) || !rules.isEnabled(ProtocolRule.DEDUPE_COUNTS_KNOWN_ONLY))) {
+            return acceptDuplicate(publish, publishId, acceptedId);
         }
-        if (rules.has(ProtocolRule.UNKNOWN_LOW_NUMBER_IS_REFUSED)) {
+        if (rules.isEnabled(ProtocolRule.UNKNOWN_LOW_NUMBER_IS_REFUSED)) {
             return null;
         }
         table.remove(publish.number());
-        return accept(publish, origin);
+        return accept(publish, publishId);
     }
 
     /**
      * Accepts a new message. It is marked as resent if a lost leader may have delivered it. That cannot be if every
      * leader since its first sending gave way in a planned move, because everything that they accepted is here.
      */
-    private @Nullable MessageId accept(OriginMessage.Publish publish, PublishId origin) {
-        long first = publish.firstEpoch();
-        boolean isTrusting = orderlySince < log.epoch() && !rules.has(ProtocolRule.ORDER_SINCE_FIRST_SENDING);
-        boolean isResent = first != 0 && first < orderlySince && !isTrusting;
-        MessageId id = output.accept(publish.message().withOrigin(origin), origin, publish.floor(), isResent);
+    private @Nullable MessageId accept(OriginMessage.Publish publish, PublishId publishId) {
+        long firstEpoch = publish.firstEpoch();
+        boolean skipFirstEpochCheck =
+                plannedSinceEpoch < log.epoch() && !rules.isEnabled(ProtocolRule.ORDER_SINCE_FIRST_SENDING);
+        boolean isResent = firstEpoch != 0 && firstEpoch < plannedSinceEpoch && !skipFirstEpochCheck;
+        MessageId id = output.accept(publish.message().withOrigin(publishId), publishId, publish.floor(), isResent);
         if (id != null
-                && first != 0
-                && first < log.epoch()
+                && firstEpoch != 0
+                && firstEpoch < log.epoch()
                 && !isResent
-                && rules.has(ProtocolRule.RESENT_IS_REMEMBERED)) {
+                && rules.isEnabled(ProtocolRule.RESENT_IS_REMEMBERED)) {
             // A leader that took its announcement back without being heard may have accepted the publish, too.
-            log.put(new ReplicaRecord.Resent(log.nextId(), origin, id));
+            log.appendEvent(new ReplicaRecord.Resent(log.nextId(), publishId, id));
         }
         return id;
     }
 
-    private MessageId held(OriginMessage.Publish publish, PublishId origin, MessageId held) {
+    private MessageId acceptDuplicate(OriginMessage.Publish publish, PublishId publishId, MessageId acceptedId) {
         if (publish.firstEpoch() != 0
-                && state.dedupe().resent(origin) == null
-                && rules.has(ProtocolRule.RESENT_IS_REMEMBERED)) {
-            log.put(new ReplicaRecord.Resent(log.nextId(), origin, held));
+                && state.dedupeTables().resentId(publishId) == null
+                && rules.isEnabled(ProtocolRule.RESENT_IS_REMEMBERED)) {
+            log.appendEvent(new ReplicaRecord.Resent(log.nextId(), publishId, acceptedId));
         }
-        return rules.has(ProtocolRule.DUPLICATE_WAITS_FOR_COMMIT) ? state.end() : MessageId.ZERO;
+        return rules.isEnabled(ProtocolRule.DUPLICATE_WAITS_FOR_COMMIT) ? state.end() : MessageId.ZERO;
     }
 
     /**
@@ -92,14 +94,15 @@ final class PublishDeduplicator {
      * it was here before and got lost. It is marked as resent if an earlier leader of its source may have sent it: an
      * earlier leader of this queue may have delivered it.
      */
-    private @Nullable MessageId deadLetter(OriginMessage.Publish publish, PublishId deadLetter, OriginChannel channel) {
-        boolean isInherited = deadLetter.channel() < channel.sourceEpoch
-                && rules.has(ProtocolRule.INHERITED_DEAD_LETTERS_ARE_FLAGGED);
-        MessageId held = rules.has(ProtocolRule.DEAD_LETTERS_ARE_KNOWN_BY_SOURCE)
-                ? state.dedupe().held(deadLetter)
+    private @Nullable MessageId handleDeadLetter(
+            OriginMessage.Publish publish, PublishId deadLetterId, OriginChannel channel) {
+        boolean isInherited = deadLetterId.channel() < channel.sourceEpoch
+                && rules.isEnabled(ProtocolRule.INHERITED_DEAD_LETTERS_ARE_FLAGGED);
+        MessageId acceptedId = rules.isEnabled(ProtocolRule.DEAD_LETTERS_ARE_KNOWN_BY_SOURCE)
+                ? state.dedupeTables().acceptedId(deadLetterId)
                 : null;
-        return held != null && state.known().contains(held)
-                ? held(publish, deadLetter, held)
-                : output.accept(publish.message(), deadLetter, 0, publish.firstEpoch() != 0 || isInherited);
+        return acceptedId != null && state.knownIds().contains(acceptedId)
+                ? acceptDuplicate(publish, deadLetterId, acceptedId)
+                : output.accept(publish.message(), deadLetterId, 0, publish.firstEpoch() != 0 || isInherited);
     }
 }

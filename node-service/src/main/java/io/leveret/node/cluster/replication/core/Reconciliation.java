@@ -17,13 +17,13 @@ import java.util.function.Predicate;
  * docs/internals/replication.md, "Adopt and truncate" and "Cut, compare, backfill and join". The stages are those of
  * {@link MirrorSession}.
  *
- * <p>Owned by the queue's executor. Bounds: for each mirror one range of at most {@link ReplicaDiff#RUNS_MAX} runs, {@link
- * #BACKFILLS_MAX} backfills at a time, and the ids of the messages that it lacks.
+ * <p>Owned by the queue's executor. Bounds: for each mirror one range of at most {@link ReplicaDiff#MAX_ID_RANGES} runs, {@link
+ * #MAX_BACKFILLS_IN_FLIGHT} backfills at a time, and the ids of the messages that it lacks.
  */
 final class Reconciliation {
 
     /** The most unanswered backfills of a mirror: one travels while the mirror writes the other. */
-    private static final int BACKFILLS_MAX = 2;
+    private static final int MAX_BACKFILLS_IN_FLIGHT = 2;
 
     private final LeaderLog log;
     private final ReplicaState state;
@@ -31,10 +31,10 @@ final class Reconciliation {
     private final InSyncSet inSync;
     private final LeaderOutput output;
     private final ProtocolRules rules;
-    private final MetadataProposals metadata;
+    private final MetadataProposals proposals;
     private final MergeBack mergeBack;
     private LeaderSettings settings;
-    private Predicate<MirrorSession> isHeldBack = session -> false;
+    private Predicate<MirrorSession> isJoinBlocked = session -> false;
     /** Whether mirrors get the messages that they lack: always with ha-sync-mode automatic, else after sync_queue. */
     private boolean isSynchronising;
 
@@ -43,7 +43,7 @@ final class Reconciliation {
             InSyncSet inSync,
             LeaderSettings settings,
             LeaderOutput output,
-            MetadataProposals metadata,
+            MetadataProposals proposals,
             ProtocolRules rules) {
         this.log = log;
         this.state = log.state();
@@ -51,116 +51,118 @@ final class Reconciliation {
         this.inSync = inSync;
         this.settings = settings;
         this.output = output;
-        this.metadata = metadata;
+        this.proposals = proposals;
         this.mergeBack = new MergeBack(log, output, rules);
         this.rules = rules;
         this.isSynchronising = settings.isSyncAutomatic();
     }
 
     /** Whether sync_queue was asked for and is not done. */
-    boolean isSyncWanted() {
+    boolean isSyncRequested() {
         return isSynchronising && !settings.isSyncAutomatic();
     }
 
-    void received(int node, ReplicaMessage.ToLeader message) {
+    void onMessage(int node, ReplicaMessage.ToLeader message) {
         if (message instanceof ReplicaMessage.Hello hello) {
-            hello(node, hello);
+            handleHello(node, hello);
             return;
         }
         MirrorSession session = inSync.session(node);
         if (session == null) {
             return;
         }
-        if (!session.id.equals(message.session()) && rules.has(ProtocolRule.SESSION_NEEDS_BOOT_AND_GENERATION)) {
+        if (!session.id.equals(message.session()) && rules.isEnabled(ProtocolRule.SESSION_NEEDS_BOOT_AND_GENERATION)) {
             return;
         }
-        if (message instanceof ReplicaMessage.ReplicationAck answer) {
-            answered(session, answer);
-        } else if (message instanceof ReplicaMessage.Held held) {
+        if (message instanceof ReplicaMessage.ReplicationAck ack) {
+            handleAck(session, ack);
+        } else if (message instanceof ReplicaMessage.Held report) {
             if (session.stage != Stage.MERGING) {
-                compare(session, held);
-            } else if (mergeBack.survey(session, held)) {
-                beginCut(session);
+                compare(session, report);
+            } else if (mergeBack.onRangeReport(session, report)) {
+                startCut(session);
             }
-        } else if (message instanceof ReplicaMessage.MergeResponse brought && session.stage == Stage.MERGING) {
-            if (mergeBack.merge(session, brought)) {
-                beginCut(session);
+        } else if (message instanceof ReplicaMessage.MergeResponse response && session.stage == Stage.MERGING) {
+            if (mergeBack.merge(session, response)) {
+                startCut(session);
             }
         }
     }
 
     // ---- hello
 
-    private void hello(int node, ReplicaMessage.Hello hello) {
+    private void handleHello(int node, ReplicaMessage.Hello hello) {
         SessionId id = hello.session();
-        ReplicaSet.Replica recorded = inSync.placement().replica(node);
-        if (recorded == null) {
+        ReplicaSet.Replica replica = inSync.placement().replica(node);
+        if (replica == null) {
             return;
         }
-        boolean isRecorded = recorded.boot() == id.boot() && recorded.generation() == id.generation();
-        if (!isRecorded && rules.has(ProtocolRule.SESSION_NEEDS_BOOT_AND_GENERATION)) {
+        boolean matchesPlacement = replica.boot() == id.boot() && replica.generation() == id.generation();
+        if (!matchesPlacement && rules.isEnabled(ProtocolRule.SESSION_NEEDS_BOOT_AND_GENERATION)) {
             return;
         }
-        MirrorSession former = inSync.session(node);
-        if (former != null && former.id.boot() == id.boot() && former.id.hello() >= id.hello()) {
+        MirrorSession previousSession = inSync.session(node);
+        if (previousSession != null
+                && previousSession.id.boot() == id.boot()
+                && previousSession.id.helloNumber() >= id.helloNumber()) {
             return;
         }
-        if (inSync.isAdopted(node)) {
+        if (inSync.shouldAdopt(node)) {
             adopt(new MirrorSession(node, id, Stage.ADOPTED), hello);
-        } else if (recorded.isAbandoned() && rules.has(ProtocolRule.ABANDONED_IS_MERGED)) {
+        } else if (replica.isAbandoned() && rules.isEnabled(ProtocolRule.ABANDONED_IS_MERGED)) {
             MirrorSession session = new MirrorSession(node, id, Stage.MERGING);
-            session.limit = limit();
+            session.compareUpTo = comparisonEnd();
             inSync.open(session);
-            output.send(node, new ReplicaMessage.Survey(log.epoch(), id, session.limit));
+            output.send(node, new ReplicaMessage.Survey(log.epoch(), id, session.compareUpTo));
         } else {
             MirrorSession session = new MirrorSession(node, id, Stage.CUT);
             inSync.open(session);
-            beginCut(session);
+            startCut(session);
         }
     }
 
     /** The last id to be compared with a mirror. It gets every later event from this leader. */
-    private MessageId limit() {
+    private MessageId comparisonEnd() {
         MessageId end = state.end();
         return end.epoch() == log.epoch() ? end : new MessageId(log.epoch(), 0);
     }
 
     private void adopt(MirrorSession session, ReplicaMessage.Hello hello) {
-        MessageId point = sharedPoint(hello);
-        if (rules.has(ProtocolRule.MEMBER_IS_TRUNCATED)
-                && (!state.ends().has(hello.baseEnd()) || point.compareTo(state.baseEnd()) < 0)) {
-            throw new IllegalStateException("member " + session.node() + " shares events up to " + point + " and holds "
-                    + hello.baseEnd() + " as committed; the leader's base ends at " + state.baseEnd());
+        MessageId commonEvent = lastCommonEvent(hello);
+        if (rules.isEnabled(ProtocolRule.MEMBER_IS_TRUNCATED)
+                && (!state.epochEnds().contains(hello.baseEnd()) || commonEvent.compareTo(state.baseEnd()) < 0)) {
+            throw new IllegalStateException("member " + session.node() + " shares events up to " + commonEvent
+                    + " and holds " + hello.baseEnd() + " as committed; the leader's base ends at " + state.baseEnd());
         }
-        session.received = point.compareTo(state.end()) < 0 ? point : state.end();
+        session.received = commonEvent.compareTo(state.end()) < 0 ? commonEvent : state.end();
         session.isCompared = true;
         inSync.open(session);
-        output.send(session.node(), new ReplicaMessage.Adopt(log.epoch(), session.id, point, log.committed()));
-        List<MirrorSession> alone = List.of(session);
-        state.forEachAfter(point, event -> output.stream(event, alone));
+        output.send(session.node(), new ReplicaMessage.Adopt(log.epoch(), session.id, commonEvent, log.committed()));
+        List<MirrorSession> recipients = List.of(session);
+        state.forEachAfter(commonEvent, event -> output.sendEvent(event, recipients));
     }
 
     /** The mirror's last event that this leader has. */
-    private MessageId sharedPoint(ReplicaMessage.Hello hello) {
-        MessageId[] point = {hello.baseEnd()};
-        if (!rules.has(ProtocolRule.MEMBER_IS_TRUNCATED)) {
-            return hello.ends().last();
+    private MessageId lastCommonEvent(ReplicaMessage.Hello hello) {
+        MessageId[] lastCommon = {hello.baseEnd()};
+        if (!rules.isEnabled(ProtocolRule.MEMBER_IS_TRUNCATED)) {
+            return hello.epochEnds().last();
         }
-        hello.tail().forEachRun((fromEpoch, fromIndex, toEpoch, toIndex) -> {
-            long shared = Math.min(toIndex, state.ends().of(fromEpoch));
-            if (shared >= fromIndex) {
-                point[0] = new MessageId(fromEpoch, shared);
+        hello.tail().forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> {
+            long commonIndex = Math.min(toIndex, state.epochEnds().lastIndex(fromEpoch));
+            if (commonIndex >= fromIndex) {
+                lastCommon[0] = new MessageId(fromEpoch, commonIndex);
             }
         });
-        return point[0];
+        return lastCommon[0];
     }
 
-    private void beginCut(MirrorSession session) {
+    private void startCut(MirrorSession session) {
         session.stage = Stage.CUT;
         isSynchronising |= settings.isSyncAutomatic();
         session.joinAfter = state.end();
-        session.limit = limit();
-        inSync.restream();
+        session.compareUpTo = comparisonEnd();
+        inSync.refreshStreamingSessions();
         output.send(
                 session.node(),
                 new ReplicaMessage.CutBegin(
@@ -168,140 +170,142 @@ final class Reconciliation {
                         session.id,
                         state.end(),
                         log.committed(),
-                        state.ends().copy(),
-                        state.dedupeForCut(),
+                        state.epochEnds().copy(),
+                        state.dedupeTablesForCut(),
                         state.transientDuplicates().copy()));
     }
 
     // ---- comparison
 
-    private void compare(MirrorSession session, ReplicaMessage.Held held) {
-        ReplicaDiff compared = ReplicaDiff.of(state, held.from(), held.to(), held.live());
-        IdRangeSet missing = compared.missing();
-        IdRangeSet drop = compared.drop();
-        IdRangeSet known = compared.known();
-        if (rules.has(ProtocolRule.MISSING_IS_NOT_KNOWN)) {
+    private void compare(MirrorSession session, ReplicaMessage.Held report) {
+        ReplicaDiff diff = ReplicaDiff.of(state, report.from(), report.to(), report.live());
+        IdRangeSet missing = diff.missing();
+        IdRangeSet idsToDrop = diff.surplus();
+        IdRangeSet known = diff.known();
+        if (rules.isEnabled(ProtocolRule.MISSING_IS_NOT_KNOWN)) {
             known.removeAll(missing);
         }
-        session.missing.addAll(missing);
-        session.isCompared = compared.to().compareTo(session.limit) >= 0;
-        if (rules.has(ProtocolRule.JOIN_NEEDS_COMMITTED_COMPARISON)) {
+        session.missingIds.addAll(missing);
+        session.isCompared = diff.to().compareTo(session.compareUpTo) >= 0;
+        if (rules.isEnabled(ProtocolRule.JOIN_NEEDS_COMMITTED_COMPARISON)) {
             session.joinAfter = state.end();
         }
         if (isAbandoned(session.node())) {
-            session.laterDrop.addAll(drop);
-            drop = new IdRangeSet();
+            session.deferredDropIds.addAll(idsToDrop);
+            idsToDrop = new IdRangeSet();
         }
-        session.controls++;
+        session.sentControlCount++;
         output.send(
                 session.node(),
                 new ReplicaMessage.Compared(
-                        log.epoch(), session.id, session.controls, held.from(), compared.to(), drop, known));
-        pump(session);
+                        log.epoch(), session.id, session.sentControlCount, report.from(), diff.to(), idsToDrop, known));
+        maybeStartBackfill(session);
     }
 
     private boolean isAbandoned(int node) {
-        ReplicaSet.Replica recorded = inSync.placement().replica(node);
-        return recorded != null && recorded.isAbandoned();
+        ReplicaSet.Replica replica = inSync.placement().replica(node);
+        return replica != null && replica.isAbandoned();
     }
 
     // ---- backfill
 
     /** Has the next missing messages read for a backfill, if the mirror may get one. */
-    private void pump(MirrorSession session) {
-        boolean isWanted = isSynchronising || state.left.has(session.node());
+    private void maybeStartBackfill(MirrorSession session) {
+        boolean isSyncEnabled = isSynchronising || state.autoResyncMirrors.contains(session.node());
         session.isSynchronising =
-                isWanted && session.stage == Stage.CUT && !(session.isCompared && session.missing.isEmpty());
-        if (!isWanted
+                isSyncEnabled && session.stage == Stage.CUT && !(session.isCompared && session.missingIds.isEmpty());
+        if (!isSyncEnabled
                 || session.stage != Stage.CUT
                 || !session.isCompared
                 || session.isReading
-                || session.controls - session.answeredControls >= BACKFILLS_MAX) {
+                || session.sentControlCount - session.ackedControlCount >= MAX_BACKFILLS_IN_FLIGHT) {
             return;
         }
-        List<LiveMessage> wanted =
-                BackfillSelector.next(live, session.missing, settings.syncBatchMessages(), settings.syncBatchBytes());
-        if (!wanted.isEmpty()) {
+        List<LiveMessage> selected = BackfillSelector.selectBatch(
+                live, session.missingIds, settings.syncBatchMessages(), settings.syncBatchBytes());
+        if (!selected.isEmpty()) {
             session.isReading = true;
-            output.readForBackfill(session, wanted);
+            output.readForBackfill(session, selected);
         }
     }
 
     void resumeBackfill(MirrorSession session) {
         session.isReading = false;
         if (inSync.session(session.node()) == session) {
-            pump(session);
+            maybeStartBackfill(session);
         }
     }
 
-    void bodiesRead(MirrorSession session, List<MessageCopy> copies) {
+    void onBodiesRead(MirrorSession session, List<MessageCopy> copies) {
         session.isReading = false;
         if (inSync.session(session.node()) != session) {
             return;
         }
-        List<MessageCopy> sent = new ArrayList<>(copies.size());
-        for (MessageCopy each : copies) {
-            if (live.contains(each.id()) && session.missing.contains(each.id())) {
-                session.missing.remove(each.id());
-                sent.add(each);
+        List<MessageCopy> toSend = new ArrayList<>(copies.size());
+        for (MessageCopy copy : copies) {
+            if (live.contains(copy.id()) && session.missingIds.contains(copy.id())) {
+                session.missingIds.remove(copy.id());
+                toSend.add(copy);
             }
         }
-        if (!sent.isEmpty()) {
-            session.controls++;
-            output.send(session.node(), new ReplicaMessage.Backfill(log.epoch(), session.id, session.controls, sent));
+        if (!toSend.isEmpty()) {
+            session.sentControlCount++;
+            output.send(
+                    session.node(),
+                    new ReplicaMessage.Backfill(log.epoch(), session.id, session.sentControlCount, toSend));
         }
     }
 
-    void synchronise(boolean isWanted) {
-        isSynchronising = isWanted;
-        inSync.sessions().forEach(this::pump);
+    void setSynchronising(boolean isSyncEnabled) {
+        isSynchronising = isSyncEnabled;
+        inSync.sessions().forEach(this::maybeStartBackfill);
     }
 
     /** Policy or configuration changed. Another sync mode also decides about mirrors that are being synchronised. */
-    void configure(LeaderSettings next) {
-        if (next.isSyncAutomatic() != settings.isSyncAutomatic()) {
-            isSynchronising = next.isSyncAutomatic();
+    void configure(LeaderSettings newSettings) {
+        if (newSettings.isSyncAutomatic() != settings.isSyncAutomatic()) {
+            isSynchronising = newSettings.isSyncAutomatic();
         }
-        settings = next;
+        settings = newSettings;
     }
 
     /** An event is committed. No mirror lacks the messages any more that it settled. */
-    void committed(ReplicaRecord.Event event) {
-        for (MirrorSession session : inSync.streams()) {
-            if (session.missing.isEmpty()) {
+    void onCommitted(ReplicaRecord.Event event) {
+        for (MirrorSession session : inSync.streamingSessions()) {
+            if (session.missingIds.isEmpty()) {
                 continue;
             }
             if (event instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Settled settled) {
-                session.missing.removeAll(settled.ids());
+                session.missingIds.removeAll(settled.ids());
             } else if (event instanceof ReplicaRecord.Purged purged) {
-                session.missing.removeAll(purged.event().ids());
+                session.missingIds.removeAll(purged.event().ids());
             }
         }
     }
 
     // ---- answers and joins
 
-    private void answered(MirrorSession session, ReplicaMessage.ReplicationAck answer) {
-        session.hasAnswered = true;
+    private void handleAck(MirrorSession session, ReplicaMessage.ReplicationAck ack) {
+        session.hasAcked = true;
         MessageId end = state.end();
-        session.received = later(session.received, answer.received().min(end));
-        session.durable = later(session.durable, answer.durable().min(end));
-        session.answeredControls = Math.max(session.answeredControls, answer.controls());
-        session.durableControls = Math.max(session.durableControls, answer.durableControls());
-        pump(session);
+        session.received = max(session.received, ack.received().min(end));
+        session.durable = max(session.durable, ack.durable().min(end));
+        session.ackedControlCount = Math.max(session.ackedControlCount, ack.controlCount());
+        session.durableControlCount = Math.max(session.durableControlCount, ack.durableControlCount());
+        maybeStartBackfill(session);
     }
 
-    private static MessageId later(MessageId a, MessageId b) {
+    private static MessageId max(MessageId a, MessageId b) {
         return a.compareTo(b) >= 0 ? a : b;
     }
 
     void tick() {
-        inSync.sessions().forEach(this::pump);
-        inSync.forEachPendingJoin((session, version) -> metadata.proposeJoin(session, log.epoch(), version));
-        for (MirrorSession each : inSync.streams()) {
-            propose(each, true);
+        inSync.sessions().forEach(this::maybeStartBackfill);
+        inSync.forEachPendingJoin((session, version) -> proposals.proposeJoin(session, log.epoch(), version));
+        for (MirrorSession session : inSync.streamingSessions()) {
+            maybeProposeJoin(session, true);
         }
-        if (isSyncWanted() && isSynchronised()) {
+        if (isSyncRequested() && isSynchronised()) {
             isSynchronising = false;
         }
     }
@@ -311,75 +315,79 @@ final class Reconciliation {
      * something.
      */
     private boolean isSynchronised() {
-        return inSync.placement().liveMirrors() <= inSync.sessions().size()
-                && inSync.sessions().stream().allMatch(each -> each.isCompared && each.missing.isEmpty());
+        return inSync.placement().liveMirrorCount() <= inSync.sessions().size()
+                && inSync.sessions().stream().allMatch(session -> session.isCompared && session.missingIds.isEmpty());
     }
 
     /** A complete mirror does not join while this holds. */
-    void holdBack(Predicate<MirrorSession> condition) {
-        isHeldBack = condition;
+    void blockJoinsWhile(Predicate<MirrorSession> condition) {
+        isJoinBlocked = condition;
     }
 
     /** Proposes the join of every mirror that is complete. */
     void proposeJoins() {
-        List<MirrorSession> streams = inSync.streams();
-        for (int at = 0; at < streams.size(); at++) {
-            propose(streams.get(at), false);
+        List<MirrorSession> sessions = inSync.streamingSessions();
+        for (int i = 0; i < sessions.size(); i++) {
+            maybeProposeJoin(sessions.get(i), false);
         }
     }
 
-    private void propose(MirrorSession session, boolean isTick) {
+    private void maybeProposeJoin(MirrorSession session, boolean isTick) {
         ReplicaSet placement = inSync.placement();
         int node = session.node();
         if (placement.isInSync(node) || !placement.isOpened() || inSync.isPendingJoin(node)) {
             return;
         }
-        ReplicaSet.Replica recorded = placement.replica(node);
-        if (recorded == null || !recorded.isLive() || !isReady(session)) {
+        ReplicaSet.Replica replica = placement.replica(node);
+        if (replica == null || !replica.isLive() || !isReadyToJoin(session)) {
             return;
         }
-        if (recorded.isAbandoned() && rules.has(ProtocolRule.ABANDONED_IS_MERGED)) {
+        if (replica.isAbandoned() && rules.isEnabled(ProtocolRule.ABANDONED_IS_MERGED)) {
             if (isTick && log.durable().compareTo(session.joinAfter) >= 0) {
-                metadata.proposeMergeDone(node, log.epoch(), placement.version());
+                proposals.proposeMergeDone(node, log.epoch(), placement.version());
             }
-        } else if (!session.laterDrop.isEmpty()) {
-            session.controls++;
-            output.send(node, new ReplicaMessage.Drop(log.epoch(), session.id, session.controls, session.laterDrop));
-            session.laterDrop = new IdRangeSet();
-        } else if (!isHeldBack.test(session)) {
-            inSync.joinProposed(session);
-            metadata.proposeJoin(session, log.epoch(), placement.version());
+        } else if (!session.deferredDropIds.isEmpty()) {
+            session.sentControlCount++;
+            output.send(
+                    node,
+                    new ReplicaMessage.Drop(
+                            log.epoch(), session.id, session.sentControlCount, session.deferredDropIds));
+            session.deferredDropIds = new IdRangeSet();
+        } else if (!isJoinBlocked.test(session)) {
+            inSync.onJoinProposed(session);
+            proposals.proposeJoin(session, log.epoch(), placement.version());
         }
     }
 
-    private boolean isReady(MirrorSession session) {
+    private boolean isReadyToJoin(MirrorSession session) {
         MessageId committed = log.committed();
         boolean isCutCommitted = committed.compareTo(session.joinAfter) >= 0;
-        boolean isCaughtUp = session.received.compareTo(later(committed, session.joinAfter)) >= 0;
-        boolean isOnDisk = session.durable.compareTo(log.durable()) >= 0 && session.durableControls == session.controls;
+        boolean isCaughtUp = session.received.compareTo(max(committed, session.joinAfter)) >= 0;
+        boolean isOnDisk = session.durable.compareTo(log.durable()) >= 0
+                && session.durableControlCount == session.sentControlCount;
         return session.isStreaming()
-                && (session.isComplete() || !rules.has(ProtocolRule.JOIN_NEEDS_BACKFILL))
-                && (isCutCommitted || !rules.has(ProtocolRule.JOIN_NEEDS_COMMITTED_CUT))
-                && (isCaughtUp || !rules.has(ProtocolRule.JOIN_NEEDS_ALL_RECEIVED))
-                && (isOnDisk || !rules.has(ProtocolRule.JOIN_NEEDS_FSYNC));
+                && (session.isComplete() || !rules.isEnabled(ProtocolRule.JOIN_NEEDS_BACKFILL))
+                && (isCutCommitted || !rules.isEnabled(ProtocolRule.JOIN_NEEDS_COMMITTED_CUT))
+                && (isCaughtUp || !rules.isEnabled(ProtocolRule.JOIN_NEEDS_ALL_RECEIVED))
+                && (isOnDisk || !rules.isEnabled(ProtocolRule.JOIN_NEEDS_FSYNC));
     }
 
     /**
      * Ends the freeze when every replica is in sync with this leader. Then no replica can bring a duplicate or a lost
      * message any more.
      */
-    void thaw() {
-        DedupeTables dedupe = state.dedupe();
+    void maybeThaw() {
+        DedupeTables dedupe = state.dedupeTables();
         if ((dedupe.frozenEpoch() == 0 && !dedupe.hasResent())
-                || !inSync.placement().isWhole()) {
+                || !inSync.placement().isFullyInSync()) {
             return;
         }
-        for (ReplicaSet.Replica each : inSync.placement().replicas()) {
-            MirrorSession session = inSync.session(each.node());
-            if (each.node() != inSync.placement().leader() && (session == null || !session.hasAnswered)) {
+        for (ReplicaSet.Replica replica : inSync.placement().replicas()) {
+            MirrorSession session = inSync.session(replica.node());
+            if (replica.node() != inSync.placement().leader() && (session == null || !session.hasAcked)) {
                 return;
             }
         }
-        log.put(new ReplicaRecord.Thaw(log.nextId()));
+        log.appendEvent(new ReplicaRecord.Thaw(log.nextId()));
     }
 }

@@ -36,53 +36,53 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaCheckpoint {
     private static final int VERSION = 1;
     private static final int HAS_RESENT = 1;
-    private static final int HAS_RESENT_BEFORE = 2;
-    private static final int IS_MERGED_IN = 4;
-    private static final int IS_ORIGIN_ADDED = 8;
-    private static final int HAS_LEARNED = 16;
-    private static final int HAS_FROZEN = 32;
+    private static final int HAS_PREVIOUS_RESENT_ID = 2;
+    private static final int IS_MESSAGE_ADDED = 4;
+    private static final int IS_PUBLISH_ID_ADDED = 8;
+    private static final int HAS_NEWLY_KNOWN_IDS = 16;
+    private static final int HAS_FREEZE_STATE = 32;
 
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
-    private final List<byte[]> ends;
-    private final IdRangeSet known;
-    private final List<byte[]> dedupe;
+    private final List<byte[]> headerChunks;
+    private final IdRangeSet knownIds;
+    private final List<byte[]> dedupeChunks;
     private final long persistentCount;
     private final boolean hasTransients;
     private final LiveSnapshot live;
-    private final List<byte[]> tail;
+    private final List<byte[]> tailChunks;
 
     private ReplicaCheckpoint(ReplicaState state) {
-        ends = pieces(out -> {
+        headerChunks = serializeToChunks(out -> {
             out.putByte(VERSION);
             out.putId(state.end());
             out.putId(state.baseEnd());
-            state.ends().write(out);
+            state.epochEnds().write(out);
         });
-        known = state.known().copy();
-        known.removeAll(state.transientDuplicates());
-        dedupe = pieces(state.dedupe()::write);
+        knownIds = state.knownIds().copy();
+        knownIds.removeAll(state.transientDuplicates());
+        dedupeChunks = serializeToChunks(state.dedupeTables()::write);
         LiveMessages messages = state.queue().live();
         persistentCount = messages.persistentCount();
         hasTransients = persistentCount < messages.count();
         live = messages.snapshot();
-        tail = pieces(out -> {
-            out.putVar(state.tailEvents());
-            state.tail().forEach(each -> writeEvent(out, each));
+        tailChunks = serializeToChunks(out -> {
+            out.putVarint(state.tailSize());
+            state.tail().forEach(event -> writeEvent(out, event));
         });
     }
 
     /** What is written now, in arrays of a bounded size. */
-    private static List<byte[]> pieces(Consumer<RecordWriter> content) {
-        List<byte[]> pieces = new ArrayList<>(1);
-        RecordWriter out = new RecordWriter(PIECE_BYTES, piece -> {
-            byte[] bytes = new byte[piece.remaining()];
-            piece.get(bytes);
-            pieces.add(bytes);
+    private static List<byte[]> serializeToChunks(Consumer<RecordWriter> serializer) {
+        List<byte[]> chunks = new ArrayList<>(1);
+        RecordWriter out = new RecordWriter(CHUNK_BYTES, chunk -> {
+            byte[] bytes = new byte[chunk.remaining()];
+            chunk.get(bytes);
+            chunks.add(bytes);
         });
-        content.accept(out);
+        serializer.accept(out);
         out.flush();
-        return pieces;
+        return chunks;
     }
 
     /**
@@ -105,82 +105,82 @@ public final class ReplicaCheckpoint {
      *     call only
      */
     public void write(Consumer<ByteBuffer> sink) {
-        RecordWriter out = new RecordWriter(PIECE_BYTES, sink);
-        ends.forEach(each -> out.putRaw(each, 0, each.length));
-        out.putRuns(lasting());
-        dedupe.forEach(each -> out.putRaw(each, 0, each.length));
-        out.putVar(persistentCount);
+        RecordWriter out = new RecordWriter(CHUNK_BYTES, sink);
+        headerChunks.forEach(each -> out.putRaw(each, 0, each.length));
+        out.putRanges(durableKnownIds());
+        dedupeChunks.forEach(each -> out.putRaw(each, 0, each.length));
+        out.putVarint(persistentCount);
         live.forEach(entry -> {
             if (entry.isPersistent()) {
                 ReplicaRecordCodec.writeEntry(out, entry);
             }
         });
-        tail.forEach(each -> out.putRaw(each, 0, each.length));
+        tailChunks.forEach(each -> out.putRaw(each, 0, each.length));
         out.flush();
     }
 
     /** The known ids without those of transient messages. */
-    private IdRangeSet lasting() {
+    private IdRangeSet durableKnownIds() {
         if (!hasTransients) {
-            return known;
+            return knownIds;
         }
-        IdRangeSetBuilder forgotten = new IdRangeSetBuilder();
+        IdRangeSetBuilder transientIds = new IdRangeSetBuilder();
         live.forEach(entry -> {
             if (!entry.isPersistent()) {
-                forgotten.add(entry.id().epoch(), entry.id().index());
+                transientIds.add(entry.id().epoch(), entry.id().index());
             }
         });
-        return known.minus(forgotten.build());
+        return knownIds.minus(transientIds.build());
     }
 
     private static void writeEntries(RecordWriter out, List<LiveMessage> entries) {
-        out.putVar(entries.size());
-        entries.forEach(each -> ReplicaRecordCodec.writeEntry(out, each));
+        out.putVarint(entries.size());
+        entries.forEach(message -> ReplicaRecordCodec.writeEntry(out, message));
     }
 
-    private static void writeEvent(RecordWriter out, TailEvent each) {
+    private static void writeEvent(RecordWriter out, TailEvent tailEvent) {
         RecordWriter record = new RecordWriter(128);
-        ReplicaRecordCodec.write(record, each.bodiless());
-        out.putVar(record.length());
+        ReplicaRecordCodec.write(record, tailEvent.withoutBody());
+        out.putVarint(record.length());
         out.putBuffer(record.view());
-        IdRangeSet learned = each.learned == null ? new IdRangeSet() : each.learned.copy();
+        IdRangeSet newlyKnownIds = tailEvent.newlyKnownIds == null ? new IdRangeSet() : tailEvent.newlyKnownIds.copy();
         List<LiveMessage> removed = new ArrayList<>();
-        for (LiveMessage entry : each.removed) {
+        for (LiveMessage entry : tailEvent.removed) {
             if (entry.isPersistent()) {
                 removed.add(entry);
             } else {
-                learned.add(entry.id());
+                newlyKnownIds.add(entry.id());
             }
         }
-        out.putByte((each.hasResent ? HAS_RESENT : 0)
-                | (each.resentBefore != null ? HAS_RESENT_BEFORE : 0)
-                | (each.isMergedIn ? IS_MERGED_IN : 0)
-                | (each.isOriginAdded ? IS_ORIGIN_ADDED : 0)
-                | (learned.isEmpty() ? 0 : HAS_LEARNED)
-                | (each.frozen == null ? 0 : HAS_FROZEN));
+        out.putByte((tailEvent.hasResent ? HAS_RESENT : 0)
+                | (tailEvent.previousResentId != null ? HAS_PREVIOUS_RESENT_ID : 0)
+                | (tailEvent.isMessageAdded ? IS_MESSAGE_ADDED : 0)
+                | (tailEvent.isPublishIdAdded ? IS_PUBLISH_ID_ADDED : 0)
+                | (newlyKnownIds.isEmpty() ? 0 : HAS_NEWLY_KNOWN_IDS)
+                | (tailEvent.freezeState == null ? 0 : HAS_FREEZE_STATE));
         // -1 says that the channel was new.
-        out.putVar(each.highestBefore + 1);
-        if (each.resentBefore != null) {
-            out.putId(each.resentBefore);
+        out.putVarint(tailEvent.previousHighestNumber + 1);
+        if (tailEvent.previousResentId != null) {
+            out.putId(tailEvent.previousResentId);
         }
-        if (!learned.isEmpty()) {
-            out.putRuns(learned);
+        if (!newlyKnownIds.isEmpty()) {
+            out.putRanges(newlyKnownIds);
         }
-        if (each.frozen != null) {
-            out.putVar(each.frozen.epoch());
-            DedupeTables.writeResent(out, each.frozen.resent());
-            out.putRuns(each.frozen.copies());
+        if (tailEvent.freezeState != null) {
+            out.putVarint(tailEvent.freezeState.epoch());
+            DedupeTables.writeResent(out, tailEvent.freezeState.resent());
+            out.putRanges(tailEvent.freezeState.duplicateIds());
         }
         writeEntries(out, removed);
     }
 
     /**
-     * A state that is being read back. Call {@link #stored} for each older record with a message: the message gets its
+     * A state that is being read back. Call {@link #supplyPosition} for each older record with a message: the message gets its
      * position. Then the later records can be applied.
      */
     public static final class Restored {
         private final ReplicaState state;
-        private final Map<MessageId, TailEvent> removed = new HashMap<>();
+        private final Map<MessageId, TailEvent> eventsByRemovedId = new HashMap<>();
 
         /**
          * @param in what {@link ReplicaCheckpoint#write} gave, and nothing after it
@@ -199,17 +199,17 @@ public final class ReplicaCheckpoint {
                     end,
                     baseEnd,
                     EpochEndIndexes.read(in),
-                    in.getRuns(),
+                    in.getRanges(),
                     DedupeTables.read(in));
             // One by one, as they were written. There may be more than an int can count.
-            for (long left = in.getVar(); left > 0; left--) {
+            for (long remaining = in.getVarint(); remaining > 0; remaining--) {
                 state.queue().live().add(ReplicaRecordCodec.readEntry(in));
             }
             int count = in.getCount();
             for (int i = 0; i < count; i++) {
                 TailEvent event = readEvent(in);
                 state.tail().add(event);
-                event.removed.forEach(each -> removed.put(each.id(), event));
+                event.removed.forEach(message -> eventsByRemovedId.put(message.id(), event));
             }
             in.expectEnd();
         }
@@ -219,15 +219,15 @@ public final class ReplicaCheckpoint {
         }
 
         /** The journal holds the message at this position. @return whether the state needs it */
-        public boolean stored(MessageId id, long position) {
+        public boolean supplyPosition(MessageId id, long position) {
             if (state.queue().live().setPosition(id, position)) {
                 return true;
             }
-            TailEvent event = removed.get(id);
+            TailEvent event = eventsByRemovedId.get(id);
             if (event == null) {
                 return false;
             }
-            event.removed.replaceAll(each -> each.id().equals(id) ? each.at(position) : each);
+            event.removed.replaceAll(message -> message.id().equals(id) ? message.withPosition(position) : message);
             return true;
         }
     }
@@ -242,22 +242,22 @@ public final class ReplicaCheckpoint {
     }
 
     private static TailEvent readEvent(RecordReader in) {
-        if (!(ReplicaRecordCodec.decode(in.part(in.getInt())) instanceof Event event)) {
+        if (!(ReplicaRecordCodec.decode(in.slice(in.getInt())) instanceof Event event)) {
             throw new CodecException("not an event");
         }
-        TailEvent each = new TailEvent(event);
+        TailEvent tailEvent = new TailEvent(event);
         int flags = in.getByte();
-        each.hasResent = (flags & HAS_RESENT) != 0;
-        each.isMergedIn = (flags & IS_MERGED_IN) != 0;
-        each.isOriginAdded = (flags & IS_ORIGIN_ADDED) != 0;
-        each.highestBefore = in.getVar() - 1;
-        @Nullable MessageId resentBefore = (flags & HAS_RESENT_BEFORE) != 0 ? in.getId() : null;
-        each.resentBefore = resentBefore;
-        each.learned = (flags & HAS_LEARNED) != 0 ? in.getRuns() : null;
-        each.frozen = (flags & HAS_FROZEN) != 0
-                ? new DedupeTables.FreezeState(in.getVar(), DedupeTables.readResent(in), in.getRuns())
+        tailEvent.hasResent = (flags & HAS_RESENT) != 0;
+        tailEvent.isMessageAdded = (flags & IS_MESSAGE_ADDED) != 0;
+        tailEvent.isPublishIdAdded = (flags & IS_PUBLISH_ID_ADDED) != 0;
+        tailEvent.previousHighestNumber = in.getVarint() - 1;
+        @Nullable MessageId previousResentId = (flags & HAS_PREVIOUS_RESENT_ID) != 0 ? in.getId() : null;
+        tailEvent.previousResentId = previousResentId;
+        tailEvent.newlyKnownIds = (flags & HAS_NEWLY_KNOWN_IDS) != 0 ? in.getRanges() : null;
+        tailEvent.freezeState = (flags & HAS_FREEZE_STATE) != 0
+                ? new DedupeTables.FreezeState(in.getVarint(), DedupeTables.readResent(in), in.getRanges())
                 : null;
-        each.removed = readEntries(in);
-        return each;
+        tailEvent.removed = readEntries(in);
+        return tailEvent;
     }
 }

@@ -41,22 +41,22 @@ public sealed interface ReplicaMessage {
      *
      * @param boot of the mirror's node
      * @param generation of the mirror
-     * @param hello 1, 2, 3 … within the boot: never used again
+     * @param helloNumber 1, 2, 3 … within the boot: never used again
      */
-    record SessionId(long boot, long generation, long hello) {}
+    record SessionId(long boot, long generation, long helloNumber) {}
 
     /**
      * The mirror asks for a session.
      *
-     * @param ends which events it has applied
+     * @param epochEnds which events it has applied
      * @param baseEnd its last event that it knows to be committed
      * @param tail the events after it
      */
-    record Hello(long epoch, SessionId session, EpochEndIndexes ends, MessageId baseEnd, IdRangeSet tail)
+    record Hello(long epoch, SessionId session, EpochEndIndexes epochEnds, MessageId baseEnd, IdRangeSet tail)
             implements ToLeader {}
 
     /** A member keeps events up to the point and undoes the rest; the leader's events follow. */
-    record Adopt(long epoch, SessionId session, MessageId point, MessageId committed) implements ToMirror {}
+    record Adopt(long epoch, SessionId session, MessageId truncationPoint, MessageId committed) implements ToMirror {}
 
     /**
      * The mirror is cut. It gets all events after {@code end}, and older messages are compared. The mirror begins with
@@ -69,8 +69,8 @@ public sealed interface ReplicaMessage {
             SessionId session,
             MessageId end,
             MessageId committed,
-            EpochEndIndexes ends,
-            DedupeTables dedupe,
+            EpochEndIndexes epochEnds,
+            DedupeTables dedupeTables,
             IdRangeSet transientDuplicates)
             implements ToMirror {}
 
@@ -88,15 +88,15 @@ public sealed interface ReplicaMessage {
     /**
      * The answer to a Held. It may end before the range of the Held does.
      *
-     * @param control counts Compared, Backfill and Drop of the session
+     * @param controlNumber counts Compared, Backfill and Drop of the session
      */
     record Compared(
             long epoch,
             SessionId session,
-            long control,
+            long controlNumber,
             MessageId from,
             MessageId to,
-            IdRangeSet drop,
+            IdRangeSet idsToDrop,
             IdRangeSet known)
             implements ToMirror {}
 
@@ -104,16 +104,16 @@ public sealed interface ReplicaMessage {
     record MergeRequest(long epoch, SessionId session, MessageId to, IdRangeSet ids) implements ToMirror {}
 
     /** Merge-back: messages that the leader asked for. A covered id whose message is missing here has none. */
-    record MergeResponse(long epoch, SessionId session, IdRangeSet covered, List<MessageCopy> copies)
+    record MergeResponse(long epoch, SessionId session, IdRangeSet coveredIds, List<MessageCopy> copies)
             implements ToLeader {}
 
     /** Messages that the mirror lacks. */
-    record Backfill(long epoch, SessionId session, long control, List<MessageCopy> copies) implements ToMirror {}
+    record Backfill(long epoch, SessionId session, long controlNumber, List<MessageCopy> copies) implements ToMirror {}
 
     /**
      * Messages that an abandoned replica has and the leader does not. It kept them until everything was safe elsewhere.
      */
-    record Drop(long epoch, SessionId session, long control, IdRangeSet ids) implements ToMirror {}
+    record Drop(long epoch, SessionId session, long controlNumber, IdRangeSet ids) implements ToMirror {}
 
     /**
      * The leader has ended the session, because the mirror leaves too much unanswered. The mirror has received
@@ -126,10 +126,15 @@ public sealed interface ReplicaMessage {
      *
      * @param received the last event that it has received
      * @param durable the last event that it has on disk; ZERO until the beginning of the session is on disk
-     * @param controls how many control messages of the session it has received
-     * @param durableControls how many of them it has on disk
+     * @param controlCount how many control messages of the session it has received
+     * @param durableControlCount how many of them it has on disk
      */
     record ReplicationAck(
-            long epoch, SessionId session, MessageId received, MessageId durable, long controls, long durableControls)
+            long epoch,
+            SessionId session,
+            MessageId received,
+            MessageId durable,
+            long controlCount,
+            long durableControlCount)
             implements ToLeader {}
 }

@@ -27,11 +27,11 @@ public final class ReplicaMessageCodec {
     private static final int SURVEY = 5;
     private static final int HELD = 6;
     private static final int COMPARED = 7;
-    private static final int WANT = 8;
-    private static final int BROUGHT = 9;
+    private static final int MERGE_REQUEST = 8;
+    private static final int MERGE_RESPONSE = 9;
     private static final int BACKFILL = 10;
     private static final int DROP = 11;
-    private static final int ANSWER = 12;
+    private static final int REPLICATION_ACK = 12;
     private static final int ENDED = 13;
 
     private static final int MAX_VARINT_BYTES = 10;
@@ -41,30 +41,30 @@ public final class ReplicaMessageCodec {
     /** The whole message. */
     public static byte[] encode(ReplicaMessage message) {
         RecordWriter out = new RecordWriter(128);
-        encodeParts(message).forEach(out::putBuffer);
+        encodeToBuffers(message).forEach(out::putBuffer);
         return out.toByteArray();
     }
 
     /** The whole message, in parts that wrap the bodies of a backfill or merge instead of copying them. */
-    public static List<ByteBuffer> encodeParts(ReplicaMessage message) {
+    public static List<ByteBuffer> encodeToBuffers(ReplicaMessage message) {
         RecordWriter out = new RecordWriter(128);
         write(out, message);
-        List<ByteBuffer> parts = new ArrayList<>();
-        parts.add(out.view());
+        List<ByteBuffer> buffers = new ArrayList<>();
+        buffers.add(out.view());
         RecordWriter head = new RecordWriter(0);
-        for (MessageCopy each : copies(message)) {
+        for (MessageCopy copy : copiesOf(message)) {
             head.reset();
-            ReplicaRecordCodec.writeHead(head, new ReplicaRecord.Backfilled(each));
-            addRecord(parts, head.view(), each.message());
+            ReplicaRecordCodec.writeHead(head, new ReplicaRecord.Backfilled(copy));
+            addRecord(buffers, head.view(), copy.message());
         }
-        return parts;
+        return buffers;
     }
 
-    private static List<MessageCopy> copies(ReplicaMessage message) {
+    private static List<MessageCopy> copiesOf(ReplicaMessage message) {
         if (message instanceof ReplicaMessage.Backfill backfill) {
             return backfill.copies();
         }
-        return message instanceof ReplicaMessage.MergeResponse brought ? brought.copies() : List.of();
+        return message instanceof ReplicaMessage.MergeResponse response ? response.copies() : List.of();
     }
 
     /**
@@ -73,18 +73,18 @@ public final class ReplicaMessageCodec {
      * @param head from {@link ReplicaRecordCodec#writeHead}; it is copied
      * @return the length of the record
      */
-    public static int addRecord(List<ByteBuffer> parts, ByteBuffer head, @Nullable Message message) {
+    public static int addRecord(List<ByteBuffer> buffers, ByteBuffer head, @Nullable Message message) {
         int headBytes = head.remaining() + (message == null ? 0 : message.header().length);
         int size = headBytes + (message == null ? 0 : message.body().length);
-        RecordWriter start = new RecordWriter(MAX_VARINT_BYTES + headBytes);
-        start.putVar(size);
-        start.putBuffer(head);
+        RecordWriter prefix = new RecordWriter(MAX_VARINT_BYTES + headBytes);
+        prefix.putVarint(size);
+        prefix.putBuffer(head);
         if (message == null) {
-            parts.add(start.view());
+            buffers.add(prefix.view());
         } else {
-            start.putRaw(message.header(), 0, message.header().length);
-            parts.add(start.view());
-            parts.add(ByteBuffer.wrap(message.body()));
+            prefix.putRaw(message.header(), 0, message.header().length);
+            buffers.add(prefix.view());
+            buffers.add(ByteBuffer.wrap(message.body()));
         }
         return size;
     }
@@ -92,17 +92,17 @@ public final class ReplicaMessageCodec {
     /** Writes a message of events up to its events: each follows as its length (varint) and its record. */
     public static void writeEventsHead(
             RecordWriter out, long epoch, SessionId session, MessageId committed, int count) {
-        start(out, EVENTS, epoch, session);
+        writePrefix(out, EVENTS, epoch, session);
         out.putId(committed);
-        out.putVar(count);
+        out.putVarint(count);
     }
 
-    private static void start(RecordWriter out, int type, long epoch, SessionId session) {
+    private static void writePrefix(RecordWriter out, int type, long epoch, SessionId session) {
         out.putByte(type);
-        out.putVar(epoch);
-        out.putVar(session.boot());
-        out.putVar(session.generation());
-        out.putVar(session.hello());
+        out.putVarint(epoch);
+        out.putVarint(session.boot());
+        out.putVarint(session.generation());
+        out.putVarint(session.helloNumber());
     }
 
     private static void write(RecordWriter out, ReplicaMessage message) {
@@ -115,26 +115,26 @@ public final class ReplicaMessageCodec {
 
     private static void writeToLeader(RecordWriter out, ReplicaMessage.ToLeader message) {
         if (message instanceof ReplicaMessage.Hello hello) {
-            start(out, HELLO, hello.epoch(), hello.session());
-            hello.ends().write(out);
+            writePrefix(out, HELLO, hello.epoch(), hello.session());
+            hello.epochEnds().write(out);
             out.putId(hello.baseEnd());
-            out.putRuns(hello.tail());
+            out.putRanges(hello.tail());
         } else if (message instanceof ReplicaMessage.Held held) {
-            start(out, HELD, held.epoch(), held.session());
+            writePrefix(out, HELD, held.epoch(), held.session());
             out.putId(held.from());
             out.putId(held.to());
-            out.putRuns(held.live());
-            out.putRuns(held.known());
-        } else if (message instanceof ReplicaMessage.MergeResponse brought) {
-            start(out, BROUGHT, brought.epoch(), brought.session());
-            out.putRuns(brought.covered());
-            out.putVar(brought.copies().size());
-        } else if (message instanceof ReplicaMessage.ReplicationAck answer) {
-            start(out, ANSWER, answer.epoch(), answer.session());
-            out.putId(answer.received());
-            out.putId(answer.durable());
-            out.putVar(answer.controls());
-            out.putVar(answer.durableControls());
+            out.putRanges(held.live());
+            out.putRanges(held.known());
+        } else if (message instanceof ReplicaMessage.MergeResponse response) {
+            writePrefix(out, MERGE_RESPONSE, response.epoch(), response.session());
+            out.putRanges(response.coveredIds());
+            out.putVarint(response.copies().size());
+        } else if (message instanceof ReplicaMessage.ReplicationAck ack) {
+            writePrefix(out, REPLICATION_ACK, ack.epoch(), ack.session());
+            out.putId(ack.received());
+            out.putId(ack.durable());
+            out.putVarint(ack.controlCount());
+            out.putVarint(ack.durableControlCount());
         }
     }
 
@@ -146,52 +146,52 @@ public final class ReplicaMessageCodec {
                     events.session(),
                     events.committed(),
                     events.events().size());
-            for (ReplicaRecord.Event each : events.events()) {
-                byte[] record = ReplicaRecordCodec.encode(each);
+            for (ReplicaRecord.Event event : events.events()) {
+                byte[] record = ReplicaRecordCodec.encode(event);
                 out.putBytes(record);
             }
         } else if (message instanceof ReplicaMessage.Adopt adopt) {
-            start(out, ADOPT, adopt.epoch(), adopt.session());
-            out.putId(adopt.point());
+            writePrefix(out, ADOPT, adopt.epoch(), adopt.session());
+            out.putId(adopt.truncationPoint());
             out.putId(adopt.committed());
         } else if (message instanceof ReplicaMessage.CutBegin cut) {
-            start(out, CUT_BEGIN, cut.epoch(), cut.session());
+            writePrefix(out, CUT_BEGIN, cut.epoch(), cut.session());
             out.putId(cut.end());
             out.putId(cut.committed());
-            cut.ends().write(out);
-            cut.dedupe().write(out);
-            out.putRuns(cut.transientDuplicates());
+            cut.epochEnds().write(out);
+            cut.dedupeTables().write(out);
+            out.putRanges(cut.transientDuplicates());
         } else if (message instanceof ReplicaMessage.Survey survey) {
-            start(out, SURVEY, survey.epoch(), survey.session());
+            writePrefix(out, SURVEY, survey.epoch(), survey.session());
             out.putId(survey.end());
         } else if (message instanceof ReplicaMessage.Compared compared) {
-            start(out, COMPARED, compared.epoch(), compared.session());
-            out.putVar(compared.control());
+            writePrefix(out, COMPARED, compared.epoch(), compared.session());
+            out.putVarint(compared.controlNumber());
             out.putId(compared.from());
             out.putId(compared.to());
-            out.putRuns(compared.drop());
-            out.putRuns(compared.known());
-        } else if (message instanceof ReplicaMessage.MergeRequest want) {
-            start(out, WANT, want.epoch(), want.session());
-            out.putId(want.to());
-            out.putRuns(want.ids());
+            out.putRanges(compared.idsToDrop());
+            out.putRanges(compared.known());
+        } else if (message instanceof ReplicaMessage.MergeRequest request) {
+            writePrefix(out, MERGE_REQUEST, request.epoch(), request.session());
+            out.putId(request.to());
+            out.putRanges(request.ids());
         } else if (message instanceof ReplicaMessage.Backfill backfill) {
-            start(out, BACKFILL, backfill.epoch(), backfill.session());
-            out.putVar(backfill.control());
-            out.putVar(backfill.copies().size());
+            writePrefix(out, BACKFILL, backfill.epoch(), backfill.session());
+            out.putVarint(backfill.controlNumber());
+            out.putVarint(backfill.copies().size());
         } else if (message instanceof ReplicaMessage.Drop drop) {
-            start(out, DROP, drop.epoch(), drop.session());
-            out.putVar(drop.control());
-            out.putRuns(drop.ids());
+            writePrefix(out, DROP, drop.epoch(), drop.session());
+            out.putVarint(drop.controlNumber());
+            out.putRanges(drop.ids());
         } else if (message instanceof ReplicaMessage.Ended ended) {
-            start(out, ENDED, ended.epoch(), ended.session());
+            writePrefix(out, ENDED, ended.epoch(), ended.session());
         }
     }
 
     private static List<MessageCopy> readCopies(RecordReader in) {
         int count = in.getCount();
         List<MessageCopy> copies = new ArrayList<>(count);
-        for (int at = 0; at < count; at++) {
+        for (int i = 0; i < count; i++) {
             copies.add(ReplicaRecordCodec.readCopy(in));
         }
         return copies;
@@ -205,10 +205,11 @@ public final class ReplicaMessageCodec {
     /** Reads one message that takes all bytes of the reader. */
     public static ReplicaMessage decode(RecordReader in) {
         int type = in.getByte();
-        long epoch = in.getVar();
-        SessionId session = new SessionId(in.getVar(), in.getVar(), in.getVar());
+        long epoch = in.getVarint();
+        SessionId session = new SessionId(in.getVarint(), in.getVarint(), in.getVarint());
         ReplicaMessage message = switch (type) {
-            case HELLO -> new ReplicaMessage.Hello(epoch, session, EpochEndIndexes.read(in), in.getId(), in.getRuns());
+            case HELLO ->
+                new ReplicaMessage.Hello(epoch, session, EpochEndIndexes.read(in), in.getId(), in.getRanges());
             case ADOPT -> new ReplicaMessage.Adopt(epoch, session, in.getId(), in.getId());
             case CUT_BEGIN ->
                 new ReplicaMessage.CutBegin(
@@ -218,19 +219,21 @@ public final class ReplicaMessageCodec {
                         in.getId(),
                         EpochEndIndexes.read(in),
                         DedupeTables.read(in),
-                        in.getRuns());
+                        in.getRanges());
             case EVENTS -> new ReplicaMessage.Events(epoch, session, in.getId(), readEvents(in));
             case SURVEY -> new ReplicaMessage.Survey(epoch, session, in.getId());
-            case HELD -> new ReplicaMessage.Held(epoch, session, in.getId(), in.getId(), in.getRuns(), in.getRuns());
+            case HELD ->
+                new ReplicaMessage.Held(epoch, session, in.getId(), in.getId(), in.getRanges(), in.getRanges());
             case COMPARED ->
                 new ReplicaMessage.Compared(
-                        epoch, session, in.getVar(), in.getId(), in.getId(), in.getRuns(), in.getRuns());
-            case WANT -> new ReplicaMessage.MergeRequest(epoch, session, in.getId(), in.getRuns());
-            case BROUGHT -> new ReplicaMessage.MergeResponse(epoch, session, in.getRuns(), readCopies(in));
-            case BACKFILL -> new ReplicaMessage.Backfill(epoch, session, in.getVar(), readCopies(in));
-            case DROP -> new ReplicaMessage.Drop(epoch, session, in.getVar(), in.getRuns());
-            case ANSWER ->
-                new ReplicaMessage.ReplicationAck(epoch, session, in.getId(), in.getId(), in.getVar(), in.getVar());
+                        epoch, session, in.getVarint(), in.getId(), in.getId(), in.getRanges(), in.getRanges());
+            case MERGE_REQUEST -> new ReplicaMessage.MergeRequest(epoch, session, in.getId(), in.getRanges());
+            case MERGE_RESPONSE -> new ReplicaMessage.MergeResponse(epoch, session, in.getRanges(), readCopies(in));
+            case BACKFILL -> new ReplicaMessage.Backfill(epoch, session, in.getVarint(), readCopies(in));
+            case DROP -> new ReplicaMessage.Drop(epoch, session, in.getVarint(), in.getRanges());
+            case REPLICATION_ACK ->
+                new ReplicaMessage.ReplicationAck(
+                        epoch, session, in.getId(), in.getId(), in.getVarint(), in.getVarint());
             case ENDED -> new ReplicaMessage.Ended(epoch, session);
             default -> throw new CodecException("a replica message of type " + type);
         };
@@ -241,8 +244,8 @@ public final class ReplicaMessageCodec {
     private static List<ReplicaRecord.Event> readEvents(RecordReader in) {
         int count = in.getCount();
         List<ReplicaRecord.Event> events = new ArrayList<>(count);
-        for (int at = 0; at < count; at++) {
-            if (!(ReplicaRecordCodec.decode(in.part(in.getInt())) instanceof ReplicaRecord.Event event)) {
+        for (int i = 0; i < count; i++) {
+            if (!(ReplicaRecordCodec.decode(in.slice(in.getInt())) instanceof ReplicaRecord.Event event)) {
                 throw new CodecException("not an event");
             }
             events.add(event);

@@ -31,10 +31,10 @@ public sealed interface ReplicaRecord {
      * back.
      *
      * @param event the messages that left
-     * @param kept the messages that stay because they are out for delivery; a mirror that lacks one of them still has
+     * @param excludedIds the messages that stay because they are out for delivery; a mirror that lacks one of them still has
      *     to get it. In a pair of clusters, also the ids that only the other cluster may have
      */
-    record Purged(MessageId id, QueueEvent.Purged event, IdRangeSet kept) implements Event {}
+    record Purged(MessageId id, QueueEvent.Purged event, IdRangeSet excludedIds) implements Event {}
 
     /**
      * A message that a lossy promotion had left behind is back in its old place.
@@ -77,16 +77,17 @@ public sealed interface ReplicaRecord {
      * The leader announces a planned move and delivers nothing from here on, or it takes the announcement back. Not
      * journalled, because the announcement does not count after a restart.
      *
-     * @param isBegun false: the announcement is taken back
-     * @param since see {@link Handover#orderlySince()}
-     * @param isSyncWanted whether sync_queue was asked for and is not done
+     * @param isStart false: the announcement is taken back
+     * @param plannedSinceEpoch see {@link Handover#plannedSinceEpoch()}
+     * @param isSyncRequested whether sync_queue was asked for and is not done
      * @param delivered the messages in the queue that this leader or an earlier one has delivered; it may name more
      */
-    record MoveAnnounced(MessageId id, boolean isBegun, long since, boolean isSyncWanted, IdRangeSet delivered)
+    record MoveAnnounced(
+            MessageId id, boolean isStart, long plannedSinceEpoch, boolean isSyncRequested, IdRangeSet delivered)
             implements Event {}
 
     /** A publish came again whose message is in the queue. Another replica may have a duplicate of the message. */
-    record Resent(MessageId id, PublishId origin, MessageId held) implements Event {}
+    record Resent(MessageId id, PublishId publishId, MessageId acceptedId) implements Event {}
 
     /**
      * The channel publishes no more.
@@ -109,14 +110,14 @@ public sealed interface ReplicaRecord {
      */
     record SettledTransients(List<Publish> publishes) implements Local {
         /** One publish; {@code isResent} when it came more than once. */
-        record Publish(PublishId origin, MessageId id, boolean isResent) {}
+        record Publish(PublishId publishId, MessageId id, boolean isResent) {}
     }
 
     /** All events up to the point are committed. A restart need not be able to undo them. */
-    record Committed(MessageId point) implements Local {}
+    record Committed(MessageId lastEvent) implements Local {}
 
     /** The events after the point were undone, because the new leader does not have them. */
-    record Truncated(MessageId point) implements Local {}
+    record Truncated(MessageId lastEvent) implements Local {}
 
     /**
      * The replica was cut: it took over the ends and the dedupe tables of its leader, and everything that it held
@@ -124,15 +125,15 @@ public sealed interface ReplicaRecord {
      *
      * @param end the last event of the leader
      */
-    record CutBegun(MessageId end, EpochEndIndexes ends, DedupeTables dedupe) implements Local {}
+    record CutBegun(MessageId end, EpochEndIndexes epochEnds, DedupeTables dedupeTables) implements Local {}
 
     /**
      * A range of ids was compared with the leader.
      *
-     * @param drop messages that this replica has and the leader does not
+     * @param idsToDrop messages that this replica has and the leader does not
      * @param known the ids of the range that the leader knows, without the messages that this replica lacks
      */
-    record Cut(MessageId from, MessageId to, IdRangeSet drop, IdRangeSet known) implements Local {}
+    record Cut(MessageId from, MessageId to, IdRangeSet idsToDrop, IdRangeSet known) implements Local {}
 
     /** A message arrived that this replica lacked. */
     record Backfilled(MessageCopy copy) implements Local {}

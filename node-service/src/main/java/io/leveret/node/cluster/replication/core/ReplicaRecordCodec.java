@@ -69,7 +69,7 @@ public final class ReplicaRecordCodec {
     private static final int HAS_PRIORITY = 1 << 3;
     private static final int HAS_DEADLINE = 1 << 4;
     private static final int HAS_LONG_HEADER = 1 << 5;
-    private static final int FLAGS_KNOWN = 63;
+    private static final int VALID_FLAGS_MASK = 63;
 
     private ReplicaRecordCodec() {}
 
@@ -112,7 +112,7 @@ public final class ReplicaRecordCodec {
     }
 
     /** The message whose header and body, in this order, end the record; null if there is none. */
-    public static @Nullable Message tail(ReplicaRecord record) {
+    public static @Nullable Message messageOf(ReplicaRecord record) {
         if (record instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published published) {
             return published.message();
         } else if (record instanceof ReplicaRecord.Merged merged) {
@@ -126,7 +126,7 @@ public final class ReplicaRecordCodec {
     /**
      * Writes the record without the header and body of its message.
      *
-     * @return how many of the written bytes {@link #entry} needs to describe the message, from the first one; 0 if
+     * @return how many of the written bytes {@link #decodeEntry} needs to describe the message, from the first one; 0 if
      *     there is no message
      */
     public static int writeHead(RecordWriter out, ReplicaRecord record) {
@@ -135,93 +135,93 @@ public final class ReplicaRecordCodec {
         if (record instanceof ReplicaRecord.Queued queued) {
             if (queued.event() instanceof QueueEvent.Published published) {
                 writeEntry(out, LiveMessage.of(queued.id(), published));
-                int described = out.length() - start;
-                QueueEventCodec.writeHead(out, published);
-                return described;
+                int metadataBytes = out.length() - start;
+                QueueEventCodec.writePrefix(out, published);
+                return metadataBytes;
             }
             out.putId(queued.id());
-            QueueEventCodec.writeHead(out, queued.event());
+            QueueEventCodec.writePrefix(out, queued.event());
         } else if (record instanceof ReplicaRecord.Merged merged) {
-            writeEntry(out, merged.copy().entry(true));
-            int described = out.length() - start;
+            writeEntry(out, merged.copy().toEntry(true));
+            int metadataBytes = out.length() - start;
             out.putId(merged.id());
-            QueueEventCodec.writeHead(out, event(merged.copy()));
-            return described;
+            QueueEventCodec.writePrefix(out, toPublishedEvent(merged.copy()));
+            return metadataBytes;
         } else if (record instanceof ReplicaRecord.Backfilled backfilled) {
-            writeEntry(out, backfilled.copy().entry(false));
-            int described = out.length() - start;
-            QueueEventCodec.writeHead(out, event(backfilled.copy()));
-            return described;
+            writeEntry(out, backfilled.copy().toEntry(false));
+            int metadataBytes = out.length() - start;
+            QueueEventCodec.writePrefix(out, toPublishedEvent(backfilled.copy()));
+            return metadataBytes;
         } else {
-            writeRest(out, record);
+            writeOtherRecord(out, record);
         }
         return 0;
     }
 
-    private static void writeRest(RecordWriter out, ReplicaRecord record) {
+    private static void writeOtherRecord(RecordWriter out, ReplicaRecord record) {
         if (record instanceof ReplicaRecord.Purged purged) {
             out.putId(purged.id());
-            out.putRuns(purged.kept());
-            QueueEventCodec.writeHead(out, purged.event());
+            out.putRanges(purged.excludedIds());
+            QueueEventCodec.writePrefix(out, purged.event());
         } else if (record instanceof ReplicaRecord.SettledElsewhere settled) {
             out.putId(settled.id());
-            out.putRuns(settled.ids());
+            out.putRanges(settled.ids());
         } else if (record instanceof ReplicaRecord.Freeze freeze) {
             out.putId(freeze.id());
-            out.putVar(freeze.lossyEpoch());
+            out.putVarint(freeze.lossyEpoch());
         } else if (record instanceof ReplicaRecord.Thaw thaw) {
             out.putId(thaw.id());
         } else if (record instanceof ReplicaRecord.Resent resent) {
             out.putId(resent.id());
-            DedupeTables.writeOrigin(out, resent.origin());
-            out.putId(resent.held());
+            DedupeTables.writePublishId(out, resent.publishId());
+            out.putId(resent.acceptedId());
         } else if (record instanceof ReplicaRecord.ChannelClosed closed) {
             out.putId(closed.id());
-            out.putVar(closed.channel().node());
-            out.putVar(closed.channel().boot());
-            out.putVar(closed.channel().channel());
+            out.putVarint(closed.channel().node());
+            out.putVarint(closed.channel().boot());
+            out.putVarint(closed.channel().channel());
             out.putByte(closed.isLost() ? 1 : 0);
         } else if (record instanceof ReplicaRecord.Truncated truncated) {
-            out.putId(truncated.point());
+            out.putId(truncated.lastEvent());
         } else if (record instanceof ReplicaRecord.Committed committed) {
-            out.putId(committed.point());
+            out.putId(committed.lastEvent());
         } else if (record instanceof ReplicaRecord.CutBegun cut) {
             out.putId(cut.end());
-            cut.ends().write(out);
-            cut.dedupe().write(out);
+            cut.epochEnds().write(out);
+            cut.dedupeTables().write(out);
         } else if (record instanceof ReplicaRecord.Cut cut) {
             out.putId(cut.from());
             out.putId(cut.to());
-            out.putRuns(cut.drop());
-            out.putRuns(cut.known());
+            out.putRanges(cut.idsToDrop());
+            out.putRanges(cut.known());
         } else if (record instanceof ReplicaRecord.SettledTransients settled) {
-            out.putVar(settled.publishes().size());
-            for (ReplicaRecord.SettledTransients.Publish each : settled.publishes()) {
-                DedupeTables.writeOrigin(out, each.origin());
-                out.putId(each.id());
-                out.putByte(each.isResent() ? 1 : 0);
+            out.putVarint(settled.publishes().size());
+            for (ReplicaRecord.SettledTransients.Publish publish : settled.publishes()) {
+                DedupeTables.writePublishId(out, publish.publishId());
+                out.putId(publish.id());
+                out.putByte(publish.isResent() ? 1 : 0);
             }
         } else if (record instanceof ReplicaRecord.TransientDuplicates duplicates) {
             out.putId(duplicates.id());
-            out.putRuns(duplicates.ids());
+            out.putRanges(duplicates.ids());
         } else if (record instanceof ReplicaRecord.DeadLettersSettled settled) {
             out.putId(settled.id());
-            out.putVar(settled.source());
+            out.putVarint(settled.source());
             out.putId(settled.floor());
-            out.putRuns(settled.deadLetters());
+            out.putRanges(settled.deadLetters());
         } else if (record instanceof ReplicaRecord.MoveAnnounced move) {
             out.putId(move.id());
-            out.putByte(move.isBegun() ? 1 : 0);
-            out.putVar(move.since());
-            out.putByte(move.isSyncWanted() ? 1 : 0);
-            out.putRuns(move.delivered());
+            out.putByte(move.isStart() ? 1 : 0);
+            out.putVarint(move.plannedSinceEpoch());
+            out.putByte(move.isSyncRequested() ? 1 : 0);
+            out.putRanges(move.delivered());
         }
     }
 
     /** Writes the whole record. */
     static void write(RecordWriter out, ReplicaRecord record) {
         writeHead(out, record);
-        Message message = tail(record);
+        Message message = messageOf(record);
         if (message != null) {
             out.putRaw(message.header(), 0, message.header().length);
             out.putRaw(message.body(), 0, message.body().length);
@@ -236,16 +236,16 @@ public final class ReplicaRecordCodec {
     }
 
     /** Reads one record. @throws CodecException when the bytes are not one */
-    public static ReplicaRecord decode(ByteBuffer source) {
-        if (source.hasArray()) {
+    public static ReplicaRecord decode(ByteBuffer buffer) {
+        if (buffer.hasArray()) {
             // A large record. One more copy may be too much for a heap that was lowered since it was written.
             RecordReader in =
-                    new RecordReader(source.array(), source.arrayOffset() + source.position(), source.remaining());
-            source.position(source.limit());
+                    new RecordReader(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining());
+            buffer.position(buffer.limit());
             return decode(in);
         }
-        byte[] bytes = new byte[source.remaining()];
-        source.get(bytes);
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
         return decode(new RecordReader(bytes));
     }
 
@@ -256,16 +256,16 @@ public final class ReplicaRecordCodec {
         switch (type) {
             case PUBLISHED -> {
                 LiveMessage entry = readEntry(in);
-                record = new ReplicaRecord.Queued(entry.id(), published(in));
+                record = new ReplicaRecord.Queued(entry.id(), readPublished(in));
             }
             case MERGED, COPIED -> {
                 LiveMessage entry = readEntry(in);
                 MessageId id = in.getId();
-                record = new ReplicaRecord.Merged(id, copy(entry, published(in)), type == COPIED);
+                record = new ReplicaRecord.Merged(id, toMessageCopy(entry, readPublished(in)), type == COPIED);
             }
             case BACKFILLED -> {
                 LiveMessage entry = readEntry(in);
-                record = new ReplicaRecord.Backfilled(copy(entry, published(in)));
+                record = new ReplicaRecord.Backfilled(toMessageCopy(entry, readPublished(in)));
             }
             case QUEUED -> {
                 MessageId id = in.getId();
@@ -276,37 +276,37 @@ public final class ReplicaRecordCodec {
             }
             case PURGED -> {
                 MessageId id = in.getId();
-                IdRangeSet kept = in.getRuns();
+                IdRangeSet messageFlags = in.getRanges();
                 if (!(QueueEventCodec.decode(in) instanceof QueueEvent.Purged purged)) {
                     throw new CodecException("not a purge");
                 }
-                record = new ReplicaRecord.Purged(id, purged, kept);
+                record = new ReplicaRecord.Purged(id, purged, messageFlags);
             }
-            default -> record = decodeRest(type, in);
+            default -> record = decodeOtherRecord(type, in);
         }
         in.expectEnd();
         return record;
     }
 
-    private static ReplicaRecord decodeRest(int type, RecordReader in) {
+    private static ReplicaRecord decodeOtherRecord(int type, RecordReader in) {
         return switch (type) {
-            case SETTLED_ELSEWHERE -> new ReplicaRecord.SettledElsewhere(in.getId(), in.getRuns());
-            case FREEZE -> new ReplicaRecord.Freeze(in.getId(), in.getVar());
+            case SETTLED_ELSEWHERE -> new ReplicaRecord.SettledElsewhere(in.getId(), in.getRanges());
+            case FREEZE -> new ReplicaRecord.Freeze(in.getId(), in.getVarint());
             case THAW -> new ReplicaRecord.Thaw(in.getId());
-            case RESENT -> new ReplicaRecord.Resent(in.getId(), DedupeTables.readOrigin(in), in.getId());
+            case RESENT -> new ReplicaRecord.Resent(in.getId(), DedupeTables.readPublishId(in), in.getId());
             case CLOSED ->
                 new ReplicaRecord.ChannelClosed(
-                        in.getId(), new ChannelKey(in.getInt(), in.getVar(), in.getVar()), in.getFlag());
+                        in.getId(), new ChannelKey(in.getInt(), in.getVarint(), in.getVarint()), in.getFlag());
             case TRUNCATED -> new ReplicaRecord.Truncated(in.getId());
             case CUT_BEGUN -> new ReplicaRecord.CutBegun(in.getId(), EpochEndIndexes.read(in), DedupeTables.read(in));
-            case CUT -> new ReplicaRecord.Cut(in.getId(), in.getId(), in.getRuns(), in.getRuns());
+            case CUT -> new ReplicaRecord.Cut(in.getId(), in.getId(), in.getRanges(), in.getRanges());
             case SETTLED_TRANSIENTS -> readSettledTransients(in);
             case COMMITTED -> new ReplicaRecord.Committed(in.getId());
-            case TRANSIENT_DUPLICATES -> new ReplicaRecord.TransientDuplicates(in.getId(), in.getRuns());
+            case TRANSIENT_DUPLICATES -> new ReplicaRecord.TransientDuplicates(in.getId(), in.getRanges());
             case DEAD_LETTERS_SETTLED ->
-                new ReplicaRecord.DeadLettersSettled(in.getId(), in.getVar(), in.getId(), in.getRuns());
+                new ReplicaRecord.DeadLettersSettled(in.getId(), in.getVarint(), in.getId(), in.getRanges());
             case MOVE_ANNOUNCED ->
-                new ReplicaRecord.MoveAnnounced(in.getId(), in.getFlag(), in.getVar(), in.getFlag(), in.getRuns());
+                new ReplicaRecord.MoveAnnounced(in.getId(), in.getFlag(), in.getVarint(), in.getFlag(), in.getRanges());
             default -> throw CodecException.unknown("record of type", type);
         };
     }
@@ -314,31 +314,31 @@ public final class ReplicaRecordCodec {
     private static ReplicaRecord.SettledTransients readSettledTransients(RecordReader in) {
         int count = in.getCount();
         List<ReplicaRecord.SettledTransients.Publish> publishes = new ArrayList<>(count);
-        for (int at = 0; at < count; at++) {
-            publishes.add(
-                    new ReplicaRecord.SettledTransients.Publish(DedupeTables.readOrigin(in), in.getId(), in.getFlag()));
+        for (int i = 0; i < count; i++) {
+            publishes.add(new ReplicaRecord.SettledTransients.Publish(
+                    DedupeTables.readPublishId(in), in.getId(), in.getFlag()));
         }
         return new ReplicaRecord.SettledTransients(publishes);
     }
 
-    private static QueueEvent.Published published(RecordReader in) {
+    private static QueueEvent.Published readPublished(RecordReader in) {
         if (QueueEventCodec.decode(in) instanceof QueueEvent.Published published) {
             return published;
         }
         throw new CodecException("not a publish");
     }
 
-    private static QueueEvent.Published event(MessageCopy copy) {
+    private static QueueEvent.Published toPublishedEvent(MessageCopy copy) {
         return new QueueEvent.Published(
-                copy.message(), copy.origin(), 0, copy.isRedelivered(), copy.priority(), copy.expiresAtMillis());
+                copy.message(), copy.publishId(), 0, copy.isRedelivered(), copy.priority(), copy.expiresAtMillis());
     }
 
-    private static MessageCopy copy(LiveMessage entry, QueueEvent.Published event) {
-        PublishId origin = event.origin();
+    private static MessageCopy toMessageCopy(LiveMessage entry, QueueEvent.Published event) {
+        PublishId publishId = event.origin();
         return new MessageCopy(
                 entry.id(),
-                event.message().withOrigin(origin),
-                origin,
+                event.message().withOrigin(publishId),
+                publishId,
                 event.isResent(),
                 event.priority(),
                 event.expiresAtMillis());
@@ -363,14 +363,14 @@ public final class ReplicaRecordCodec {
     }
 
     public static void writeCopy(RecordWriter out, MessageCopy copy) {
-        RecordWriter part = new RecordWriter(64 + copy.message().memoryBytes());
-        write(part, new ReplicaRecord.Backfilled(copy));
-        out.putVar(part.length());
-        out.putBuffer(part.view());
+        RecordWriter recordWriter = new RecordWriter(64 + copy.message().memoryBytes());
+        write(recordWriter, new ReplicaRecord.Backfilled(copy));
+        out.putVarint(recordWriter.length());
+        out.putBuffer(recordWriter.view());
     }
 
     public static MessageCopy readCopy(RecordReader in) {
-        if (decode(in.part(in.getInt())) instanceof ReplicaRecord.Backfilled backfilled) {
+        if (decode(in.slice(in.getInt())) instanceof ReplicaRecord.Backfilled backfilled) {
             return backfilled.copy();
         }
         throw new CodecException("not a copy of a message");
@@ -385,39 +385,40 @@ public final class ReplicaRecordCodec {
                 | (hasDeadline ? HAS_DEADLINE : 0)
                 | (entry.headerBytes() != 0 ? HAS_LONG_HEADER : 0));
         out.putId(entry.id());
-        out.putVar(entry.bodyBytes());
+        out.putVarint(entry.bodyBytes());
         if (entry.priority() != 0) {
             out.putByte(entry.priority());
         }
         if (hasDeadline) {
-            out.putVar(entry.expiresAtMillis());
+            out.putVarint(entry.expiresAtMillis());
         }
         if (entry.headerBytes() != 0) {
-            out.putVar(entry.headerBytes());
+            out.putVarint(entry.headerBytes());
         }
     }
 
     static LiveMessage readEntry(RecordReader in) {
         int flags = in.getByte();
-        if ((flags & ~FLAGS_KNOWN) != 0) {
+        if ((flags & ~VALID_FLAGS_MASK) != 0) {
             throw CodecException.unknown("unknown flags", flags);
         }
         MessageId id = in.getId();
         int bodyBytes = in.getInt();
         int priority = (flags & HAS_PRIORITY) != 0 ? in.getByte() : 0;
-        long deadline = (flags & HAS_DEADLINE) != 0 ? in.getVar() : LiveMessage.NEVER;
+        long deadline = (flags & HAS_DEADLINE) != 0 ? in.getVarint() : LiveMessage.NEVER;
         int headerBytes = (flags & HAS_LONG_HEADER) != 0 ? in.getInt() : 0;
-        int kept = flags & ~(HAS_PRIORITY | HAS_DEADLINE | HAS_LONG_HEADER);
-        return new LiveMessage(id, LiveMessage.NO_POSITION, bodyBytes, headerBytes, kept, priority, deadline, null);
+        int messageFlags = flags & ~(HAS_PRIORITY | HAS_DEADLINE | HAS_LONG_HEADER);
+        return new LiveMessage(
+                id, LiveMessage.NO_POSITION, bodyBytes, headerBytes, messageFlags, priority, deadline, null);
     }
 
     /**
      * Reads the bytes that {@link #writeHead} counted: type and entry. The header and body of the message stay in the
      * journal.
      */
-    public static LiveMessage entry(ByteBuffer described) {
-        byte[] bytes = new byte[described.remaining()];
-        described.get(bytes);
+    public static LiveMessage decodeEntry(ByteBuffer metadata) {
+        byte[] bytes = new byte[metadata.remaining()];
+        metadata.get(bytes);
         RecordReader in = new RecordReader(bytes);
         int type = in.getByte();
         if (type != PUBLISHED && type != MERGED && type != COPIED && type != BACKFILLED) {

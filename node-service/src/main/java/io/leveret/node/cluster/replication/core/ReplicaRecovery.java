@@ -15,13 +15,13 @@ import java.util.function.Consumer;
  * <p>A {@link ReplicaRecord.Truncated} undoes events that were not committed when it was written. So an event stays in
  * the tail, with what undoes it, until a {@link ReplicaRecord.Committed} says that it is committed. The tail holds no
  * headers and bodies of messages. Bound: the tail that the replica had before the restart, and some {@link
- * ReplicaState#COMMITS_PER_RECORD} events more.
+ * ReplicaState#COMMIT_RECORD_INTERVAL} events more.
  */
 public final class ReplicaRecovery {
-    private static final Consumer<LiveMessage> NOBODY = entry -> {};
+    private static final Consumer<LiveMessage> NO_OP = entry -> {};
 
     /** The longest tail that a recovery of format 1 could undo. */
-    private static final int FORMAT_ONE_TAIL_MAX = 1 << 17;
+    private static final int MAX_V1_TAIL_EVENTS = 1 << 17;
 
     private ReplicaRecovery() {}
 
@@ -35,16 +35,17 @@ public final class ReplicaRecovery {
         if (record instanceof Event event) {
             apply(state, event, position);
         } else if (record instanceof ReplicaRecord.Committed committed) {
-            state.commit(committed.point(), NOBODY, event -> {});
+            state.commit(committed.lastEvent(), NO_OP, event -> {});
         } else if (record instanceof ReplicaRecord.SettledTransients settled) {
             settled.publishes()
-                    .forEach(each -> state.dedupe().remember(each.origin(), each.id(), each.isResent(), state.known()));
+                    .forEach(publish -> state.dedupeTables()
+                            .addRecovered(publish.publishId(), publish.id(), publish.isResent(), state.knownIds()));
         } else if (record instanceof ReplicaRecord.Truncated truncated) {
-            state.truncate(truncated.point(), NOBODY);
+            state.truncate(truncated.lastEvent(), NO_OP);
         } else if (record instanceof ReplicaRecord.CutBegun cut) {
-            state.beginCut(cut, NOBODY);
+            state.startCut(cut, NO_OP);
         } else if (record instanceof ReplicaRecord.Cut cut) {
-            state.cut(cut, NOBODY);
+            state.applyCut(cut, NO_OP);
         } else if (record instanceof ReplicaRecord.Backfilled backfilled) {
             backfill(state, backfilled.copy(), position);
         }
@@ -55,18 +56,18 @@ public final class ReplicaRecovery {
             throw new CodecException("event " + event.id() + " after " + state.end());
         }
         state.apply(event);
-        MessageId message =
+        MessageId messageId =
                 event instanceof ReplicaRecord.Merged merged ? merged.copy().id() : event.id();
         LiveMessages live = state.queue().live();
-        live.setPosition(message, position);
-        live.detach(message);
-        state.tail().getLast().forgetMessage();
+        live.setPosition(messageId, position);
+        live.detach(messageId);
+        state.tail().getLast().stripMessage();
     }
 
     /** Bounds the tail after a record of format 1, which had no {@link ReplicaRecord.Committed}. */
     public static void commitOldest(ReplicaState state) {
-        if (state.tailEvents() > FORMAT_ONE_TAIL_MAX) {
-            state.commit(state.tail().getFirst().event.id(), NOBODY, event -> {});
+        if (state.tailSize() > MAX_V1_TAIL_EVENTS) {
+            state.commit(state.tail().getFirst().event.id(), NO_OP, event -> {});
         }
     }
 
@@ -76,7 +77,7 @@ public final class ReplicaRecovery {
         if (live.setPosition(copy.id(), position)) {
             live.detach(copy.id());
         } else {
-            TailEvent.placeKept(state.tail(), copy.entry(false).detachedAt(position));
+            TailEvent.updateBackfilledPosition(state.tail(), copy.toEntry(false).detachedAt(position));
         }
     }
 
@@ -97,11 +98,11 @@ public final class ReplicaRecovery {
      * @return whether the state did not know the message
      */
     public static boolean salvage(ReplicaState state, LiveMessage entry, long position) {
-        if (state.known().contains(entry.id())) {
+        if (state.knownIds().contains(entry.id())) {
             return state.queue().live().setPosition(entry.id(), position);
         }
-        state.known().add(entry.id());
-        return state.queue().live().add(entry.redelivered().at(position));
+        state.knownIds().add(entry.id());
+        return state.queue().live().add(entry.asRedelivered().withPosition(position));
     }
 
     /**
@@ -111,22 +112,22 @@ public final class ReplicaRecovery {
      *     another one can send them
      */
     public static IdRangeSet finish(ReplicaState state) {
-        state.commit(state.end(), NOBODY, event -> {});
+        state.commit(state.end(), NO_OP, event -> {});
         LiveMessages live = state.queue().live();
-        IdRangeSet lost = new IdRangeSet();
-        MessageId[] last = {MessageId.ZERO};
+        IdRangeSet unreadableIds = new IdRangeSet();
+        MessageId[] lastId = {MessageId.ZERO};
         live.forEach(entry -> {
-            last[0] = entry.id();
+            lastId[0] = entry.id();
             if (entry.position() == LiveMessage.NO_POSITION) {
-                lost.add(entry.id());
+                unreadableIds.add(entry.id());
             }
         });
-        if (last[0].compareTo(state.end()) > 0) {
+        if (lastId[0].compareTo(state.end()) > 0) {
             // The events behind the lost checkpoint are gone, and mirrors are compared up to the end.
-            state.raiseEnd(last[0]);
+            state.advanceEnd(lastId[0]);
         }
-        live.removeAll(lost, NOBODY);
-        state.known().removeAll(lost);
-        return lost;
+        live.removeAll(unreadableIds, NO_OP);
+        state.knownIds().removeAll(unreadableIds);
+        return unreadableIds;
     }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The placement of one queue as metadata records it, in the form that its replicas need, and the boots of all nodes.
  * Nodes are named by the numbers that metadata gave them.
  *
- * @param leader the number of the leading node, or {@link #NOBODY}
+ * @param leader the number of the leading node, or {@link #NO_NODE}
  * @param lossyEpoch the epoch in which messages may have been left behind; 0: none
  * @param boots the boot of every node that metadata knows
  */
@@ -22,7 +22,7 @@ public record ReplicaSet(
         List<Replica> replicas,
         Map<Integer, Long> boots) {
     /** No node leads. */
-    public static final int NOBODY = -1;
+    public static final int NO_NODE = -1;
 
     /** One replica, in sync or not, with the state of its node. */
     public record Replica(
@@ -30,9 +30,9 @@ public record ReplicaSet(
 
     /** The replica on this node, or null. */
     public @Nullable Replica replica(int node) {
-        for (Replica each : replicas) {
-            if (each.node() == node) {
-                return each;
+        for (Replica replica : replicas) {
+            if (replica.node() == node) {
+                return replica;
             }
         }
         return null;
@@ -43,18 +43,18 @@ public record ReplicaSet(
         return replica != null && replica.isInSync();
     }
 
-    int liveMirrors() {
+    int liveMirrorCount() {
         int count = 0;
-        for (Replica each : replicas) {
-            count += each.isLive() && each.node() != leader ? 1 : 0;
+        for (Replica replica : replicas) {
+            count += replica.isLive() && replica.node() != leader ? 1 : 0;
         }
         return count;
     }
 
     int inSyncCount() {
         int count = 0;
-        for (Replica each : replicas) {
-            count += each.isInSync() ? 1 : 0;
+        for (Replica replica : replicas) {
+            count += replica.isInSync() ? 1 : 0;
         }
         return count;
     }
@@ -64,7 +64,7 @@ public record ReplicaSet(
     }
 
     /** Whether every replica is in sync and none is abandoned. */
-    boolean isWhole() {
-        return replicas.stream().allMatch(each -> each.isInSync() && !each.isAbandoned());
+    boolean isFullyInSync() {
+        return replicas.stream().allMatch(replica -> replica.isInSync() && !replica.isAbandoned());
     }
 }

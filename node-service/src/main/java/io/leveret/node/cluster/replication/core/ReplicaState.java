@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <b>A restart finds the state of one earlier moment, without the transient messages.</b> The event that published a
  * transient message is not journalled. The records that name the message later are: Settled, Purged, Cut,
  * SettledElsewhere. So after a restart a transient message that was live is unknown, and one that was settled is known.
- * {@code ends} and {@code dedupe} may lack the last transient messages. That does no harm: a restarted replica is not a
+ * {@code epochEnds} and {@code dedupeTables} may lack the last transient messages. That does no harm: a restarted replica is not a
  * member, so its messages are compared by id, and publishes that it does not hold are accepted again in their order.
  *
  * <p>The id of every event counts as known, also if the event published no message. Otherwise each settle would leave a
@@ -47,19 +47,19 @@ public final class ReplicaState {
      * The journal gets a {@link ReplicaRecord.Committed} after so many committed events. A restart keeps about so many
      * committed events in its tail. One small record for a thousand others costs next to nothing.
      */
-    static final int COMMITS_PER_RECORD = 1024;
+    static final int COMMIT_RECORD_INTERVAL = 1024;
 
     private final QueueState queue = new QueueState();
     private final LiveMessages live = queue.live();
     private final boolean isDurable;
     private final ProtocolRules rules;
-    private final IdRangeSet known;
+    private final IdRangeSet knownIds;
     private IdRangeSet transientDuplicates = new IdRangeSet();
     private final ArrayDeque<TailEvent> tail = new ArrayDeque<>();
-    private final DurabilityTracker disk = new DurabilityTracker();
-    final AutoResyncMirrors left = new AutoResyncMirrors();
-    private EpochEndIndexes ends;
-    private DedupeTables dedupe;
+    private final DurabilityTracker durabilityTracker = new DurabilityTracker();
+    final AutoResyncMirrors autoResyncMirrors = new AutoResyncMirrors();
+    private EpochEndIndexes epochEnds;
+    private DedupeTables dedupeTables;
     private MessageId end;
     private MessageId baseEnd;
     /** Events committed since the journal was told. */
@@ -89,16 +89,16 @@ public final class ReplicaState {
             ProtocolRules rules,
             MessageId end,
             MessageId baseEnd,
-            EpochEndIndexes ends,
-            IdRangeSet known,
-            DedupeTables dedupe) {
+            EpochEndIndexes epochEnds,
+            IdRangeSet knownIds,
+            DedupeTables dedupeTables) {
         this.isDurable = isDurable;
         this.rules = rules;
         this.end = end;
         this.baseEnd = baseEnd;
-        this.ends = ends;
-        this.known = known;
-        this.dedupe = dedupe;
+        this.epochEnds = epochEnds;
+        this.knownIds = knownIds;
+        this.dedupeTables = dedupeTables;
     }
 
     /** The messages of the queue, as the broker uses them. */
@@ -121,46 +121,46 @@ public final class ReplicaState {
     }
 
     /** The first {@code count} records that went to {@link ReplicaOutput#append} are on disk. */
-    public void durable(long count) {
-        disk.durable(count);
+    public void markDurable(long count) {
+        durabilityTracker.markDurable(count);
     }
 
     /** How many records went to {@link ReplicaOutput#append}. */
     public long appendedCount() {
-        return disk.count();
+        return durabilityTracker.appendedCount();
     }
 
     ProtocolRules rules() {
         return rules;
     }
 
-    public IdRangeSet known() {
-        return known;
+    public IdRangeSet knownIds() {
+        return knownIds;
     }
 
-    EpochEndIndexes ends() {
-        return ends;
+    EpochEndIndexes epochEnds() {
+        return epochEnds;
     }
 
-    DedupeTables dedupe() {
-        return dedupe;
+    DedupeTables dedupeTables() {
+        return dedupeTables;
     }
 
     /**
      * How many messages this replica knows that it lacks: the gaps that its last comparison left. Those that were published
      * after it lost its leader are not among them.
      */
-    public long gaps() {
-        return ends.ids().minus(known).size();
+    public long missingCount() {
+        return epochEnds.ids().minus(knownIds).size();
     }
 
     /** The last event on this disk. */
     public MessageId durableEnd() {
-        return disk.end(end);
+        return durabilityTracker.durableEnd(end);
     }
 
     long durableCount() {
-        return disk.durableCount();
+        return durabilityTracker.durableCount();
     }
 
     /** The last announcement of a planned move, or null. */
@@ -173,24 +173,24 @@ public final class ReplicaState {
         return tail;
     }
 
-    public int tailEvents() {
+    public int tailSize() {
         return tail.size();
     }
 
     /** The ids of the events in the tail. */
     IdRangeSet tailIds() {
         IdRangeSet ids = new IdRangeSet();
-        for (TailEvent each : tail) {
-            ids.add(each.event.id());
+        for (TailEvent event : tail) {
+            ids.add(event.event.id());
         }
         return ids;
     }
 
     /** Shows the events of the tail after the point, oldest first. */
-    void forEachAfter(MessageId point, Consumer<Event> visitor) {
-        for (TailEvent each : tail) {
-            if (each.event.id().compareTo(point) > 0) {
-                visitor.accept(each.event);
+    void forEachAfter(MessageId after, Consumer<Event> visitor) {
+        for (TailEvent event : tail) {
+            if (event.event.id().compareTo(after) > 0) {
+                visitor.accept(event.event);
             }
         }
     }
@@ -198,29 +198,30 @@ public final class ReplicaState {
     /**
      * Appends a record that was just applied to the journal, unless a restart has no use for it.
      *
-     * @param endBefore the last event before the record was applied
+     * @param previousEnd the last event before the record was applied
      */
-    public void journal(ReplicaRecord record, MessageId endBefore, ReplicaOutput output) {
-        if (!isDurable || !JournalRecordFilter.isLasting(record)) {
+    public void writeToJournal(ReplicaRecord record, MessageId previousEnd, ReplicaOutput output) {
+        if (!isDurable || !JournalRecordFilter.shouldJournal(record)) {
             return;
         }
-        if (unrecordedCommits >= COMMITS_PER_RECORD) {
+        if (unrecordedCommits >= COMMIT_RECORD_INTERVAL) {
             unrecordedCommits = 0;
-            append(new ReplicaRecord.Committed(baseEnd), endBefore, output);
+            append(new ReplicaRecord.Committed(baseEnd), previousEnd, output);
         }
         TailEvent last = tail.peekLast();
         if (last != null && !last.removed.isEmpty() && !last.isJournalled) {
             last.isJournalled = true;
-            ReplicaRecord.SettledTransients transients = JournalRecordFilter.settledTransients(last, dedupe);
+            ReplicaRecord.SettledTransients transients =
+                    JournalRecordFilter.collectSettledTransients(last, dedupeTables);
             if (transients != null) {
-                append(transients, endBefore, output);
+                append(transients, previousEnd, output);
             }
         }
-        append(record, endBefore, output);
+        append(record, previousEnd, output);
     }
 
-    private void append(ReplicaRecord record, MessageId endBefore, ReplicaOutput output) {
-        disk.appended(endBefore.epoch(), endBefore.index());
+    private void append(ReplicaRecord record, MessageId previousEnd, ReplicaOutput output) {
+        durabilityTracker.onAppended(previousEnd.epoch(), previousEnd.index());
         output.append(record);
     }
 
@@ -232,28 +233,29 @@ public final class ReplicaState {
             applyQueued(entry, id, queued.event());
         } else if (event instanceof ReplicaRecord.Purged purged) {
             queue.apply(purged.event(), id, entry::addRemoved);
-            IdRangeSet lower = IdRangeSet.range(MessageId.ZERO, id);
-            lower.removeAll(purged.kept());
-            learn(entry, lower);
+            IdRangeSet purgedIds = IdRangeSet.range(MessageId.ZERO, id);
+            purgedIds.removeAll(purged.excludedIds());
+            markKnown(entry, purgedIds);
         } else if (event instanceof ReplicaRecord.Merged merged) {
             applyMerged(entry, merged);
         } else if (event instanceof ReplicaRecord.SettledElsewhere settled) {
-            learn(entry, settled.ids());
+            markKnown(entry, settled.ids());
         } else if (event instanceof ReplicaRecord.TransientDuplicates duplicates) {
-            learn(entry, duplicates.ids());
-            transientDuplicates.addAll(entry.learned == null ? new IdRangeSet() : entry.learned);
+            markKnown(entry, duplicates.ids());
+            transientDuplicates.addAll(entry.newlyKnownIds == null ? new IdRangeSet() : entry.newlyKnownIds);
         } else if (event instanceof ReplicaRecord.Resent resent) {
-            noteResent(entry, resent.origin(), resent.held());
-        } else if (event instanceof ReplicaRecord.Freeze freeze && rules.has(ProtocolRule.FREEZE_STOPS_TRIMMING)) {
-            dedupe.recallFormer(known, live::contains);
-            dedupe.freeze(freeze.lossyEpoch());
+            recordResent(entry, resent.publishId(), resent.acceptedId());
+        } else if (event instanceof ReplicaRecord.Freeze freeze
+                && rules.isEnabled(ProtocolRule.FREEZE_STOPS_TRIMMING)) {
+            dedupeTables.restorePrevious(knownIds, live::contains);
+            dedupeTables.freeze(freeze.lossyEpoch());
         } else if (event instanceof ReplicaRecord.Thaw) {
-            entry.frozen = dedupe.thaw();
-        } else if (event instanceof ReplicaRecord.MoveAnnounced said) {
-            lastMove = said;
+            entry.freezeState = dedupeTables.thaw();
+        } else if (event instanceof ReplicaRecord.MoveAnnounced announcement) {
+            lastMove = announcement;
         }
-        known.add(id.epoch(), id.index());
-        ends.set(id.epoch(), id.index());
+        knownIds.add(id.epoch(), id.index());
+        epochEnds.set(id.epoch(), id.index());
         end = id;
         tail.add(entry);
     }
@@ -261,38 +263,38 @@ public final class ReplicaState {
     private void applyQueued(TailEvent entry, MessageId id, QueueEvent event) {
         if (event instanceof QueueEvent.Published published) {
             live.add(LiveMessage.of(id, published));
-            PublishId origin = published.origin();
-            if (origin != null) {
-                entry.highestBefore = dedupe.accept(origin, id.epoch(), id.index());
+            PublishId publishId = published.origin();
+            if (publishId != null) {
+                entry.previousHighestNumber = dedupeTables.accept(publishId, id.epoch(), id.index());
                 if (published.isResent()) {
-                    noteResent(entry, origin, id);
+                    recordResent(entry, publishId, id);
                 }
             }
             return;
         }
         queue.apply(event, id, entry::addRemoved);
         if (event instanceof QueueEvent.Settled settled) {
-            learnSettled(entry, settled.ids());
+            markSettledAsKnown(entry, settled.ids());
             if (settled.why() == QueueEvent.Reason.DUPLICATE) {
-                dedupe.copies().addAll(settled.ids());
+                dedupeTables.duplicateIds().addAll(settled.ids());
             }
         }
     }
 
-    private void learnSettled(TailEvent entry, IdRangeSet ids) {
-        for (int run = 0; run < ids.runCount(); run++) {
-            if (!known.containsRange(ids.epoch(run), ids.firstIndex(run), ids.lastIndex(run))) {
-                if (rules.has(ProtocolRule.SETTLED_MARKS_KNOWN)) {
-                    learn(entry, ids);
+    private void markSettledAsKnown(TailEvent entry, IdRangeSet ids) {
+        for (int range = 0; range < ids.rangeCount(); range++) {
+            if (!knownIds.containsRange(ids.epoch(range), ids.firstIndex(range), ids.lastIndex(range))) {
+                if (rules.isEnabled(ProtocolRule.SETTLED_MARKS_KNOWN)) {
+                    markKnown(entry, ids);
                 }
                 return;
             }
         }
-        if (!rules.has(ProtocolRule.DEDUPE_REMEMBERS_SETTLED)) {
+        if (!rules.isEnabled(ProtocolRule.DEDUPE_REMEMBERS_SETTLED)) {
             for (LiveMessage each : entry.removed) {
                 Message message = each.message();
                 if (message != null && message.origin() != null) {
-                    dedupe.takeBack(message.origin(), message.origin().number() - 1);
+                    dedupeTables.undoAccept(message.origin(), message.origin().number() - 1);
                 }
             }
         }
@@ -300,26 +302,26 @@ public final class ReplicaState {
 
     private void applyMerged(TailEvent entry, ReplicaRecord.Merged merged) {
         MessageCopy copy = merged.copy();
-        if (!merged.isFromActive() && known.contains(copy.id()) && rules.has(ProtocolRule.MERGE_SKIPS_KNOWN)) {
+        if (!merged.isFromActive() && knownIds.contains(copy.id()) && rules.isEnabled(ProtocolRule.MERGE_SKIPS_KNOWN)) {
             return;
         }
-        entry.isMergedIn = live.add(copy.entry(true));
-        learn(entry, IdRangeSet.of(copy.id()));
-        PublishId origin = copy.origin();
-        entry.isOriginAdded = origin != null && dedupe.addMerged(origin, copy.id(), known);
+        entry.isMessageAdded = live.add(copy.toEntry(true));
+        markKnown(entry, IdRangeSet.of(copy.id()));
+        PublishId publishId = copy.publishId();
+        entry.isPublishIdAdded = publishId != null && dedupeTables.addMerged(publishId, copy.id(), knownIds);
     }
 
-    private void learn(TailEvent entry, IdRangeSet ids) {
-        IdRangeSet fresh = ids.minus(known);
-        if (!fresh.isEmpty()) {
-            known.addAll(fresh);
-            entry.learned = fresh;
+    private void markKnown(TailEvent entry, IdRangeSet ids) {
+        IdRangeSet newIds = ids.minus(knownIds);
+        if (!newIds.isEmpty()) {
+            knownIds.addAll(newIds);
+            entry.newlyKnownIds = newIds;
         }
     }
 
-    private void noteResent(TailEvent entry, PublishId origin, MessageId held) {
-        if (rules.has(ProtocolRule.RESENT_IS_REMEMBERED)) {
-            entry.resentBefore = dedupe.noteResent(origin, held);
+    private void recordResent(TailEvent entry, PublishId publishId, MessageId acceptedId) {
+        if (rules.isEnabled(ProtocolRule.RESENT_IS_REMEMBERED)) {
+            entry.previousResentId = dedupeTables.recordResent(publishId, acceptedId);
             entry.hasResent = true;
         }
     }
@@ -327,17 +329,17 @@ public final class ReplicaState {
     /**
      * Everything up to the point is committed.
      *
-     * @param released gets each message that cannot come back by a truncation any more
-     * @param committed gets each event that became base
+     * @param onReleased gets each message that cannot come back by a truncation any more
+     * @param onCommitted gets each event that became base
      */
-    void commit(MessageId point, Consumer<LiveMessage> released, Consumer<Event> committed) {
+    void commit(MessageId upTo, Consumer<LiveMessage> onReleased, Consumer<Event> onCommitted) {
         TailEvent first = tail.peekFirst();
-        while (first != null && first.event.id().compareTo(point) <= 0) {
+        while (first != null && first.event.id().compareTo(upTo) <= 0) {
             tail.removeFirst();
             baseEnd = first.event.id();
             unrecordedCommits++;
-            settle(first, released);
-            committed.accept(first.event);
+            finishCommit(first, onReleased);
+            onCommitted.accept(first.event);
             first = tail.peekFirst();
         }
         if (tail.isEmpty()) {
@@ -345,11 +347,11 @@ public final class ReplicaState {
         }
     }
 
-    private void settle(TailEvent entry, Consumer<LiveMessage> released) {
-        for (LiveMessage each : entry.removed) {
-            released.accept(each);
+    private void finishCommit(TailEvent entry, Consumer<LiveMessage> onReleased) {
+        for (LiveMessage message : entry.removed) {
+            onReleased.accept(message);
         }
-        entry.forgetIn(dedupe);
+        entry.trimDedupeTables(dedupeTables);
         if (entry.event instanceof ReplicaRecord.Thaw) {
             transientDuplicates.removeRange(MessageId.ZERO, entry.event.id());
         }
@@ -359,80 +361,80 @@ public final class ReplicaState {
      * The dedupe tables for a replica that is cut. They are without what the tail makes a replica forget: the tail
      * becomes base there, so that the replica never hears of its commit.
      */
-    DedupeTables dedupeForCut() {
-        DedupeTables copy = dedupe.copy();
-        tail.forEach(each -> each.forgetIn(copy));
+    DedupeTables dedupeTablesForCut() {
+        DedupeTables copy = dedupeTables.copy();
+        tail.forEach(event -> event.trimDedupeTables(copy));
         return copy;
     }
 
     /**
      * Undoes all events after the point, newest first.
      *
-     * @param released gets the messages that these events had published
+     * @param onReleased gets the messages that these events had published
      */
-    public void truncate(MessageId point, Consumer<LiveMessage> released) {
+    public void truncate(MessageId lastRetained, Consumer<LiveMessage> onReleased) {
         TailEvent last = tail.peekLast();
-        while (last != null && last.event.id().compareTo(point) > 0) {
+        while (last != null && last.event.id().compareTo(lastRetained) > 0) {
             tail.removeLast();
-            undo(last, released);
+            undo(last, onReleased);
             last = tail.peekLast();
         }
-        ends.truncate(point);
-        end = ends.last();
+        epochEnds.truncate(lastRetained);
+        end = epochEnds.last();
         if (baseEnd.compareTo(end) > 0) {
             baseEnd = end;
         }
     }
 
-    private void undo(TailEvent entry, Consumer<LiveMessage> released) {
+    private void undo(TailEvent entry, Consumer<LiveMessage> onReleased) {
         MessageId id = entry.event.id();
         lastMove = entry.event instanceof ReplicaRecord.MoveAnnounced ? null : lastMove;
         if (entry.event instanceof ReplicaRecord.Queued queued
                 && queued.event() instanceof QueueEvent.Published published) {
-            release(live.remove(id), released);
-            if (published.origin() != null && rules.has(ProtocolRule.DEDUPE_ROLLS_BACK)) {
-                dedupe.takeBack(published.origin(), entry.highestBefore);
+            release(live.remove(id), onReleased);
+            if (published.origin() != null && rules.isEnabled(ProtocolRule.DEDUPE_ROLLS_BACK)) {
+                dedupeTables.undoAccept(published.origin(), entry.previousHighestNumber);
             }
             undoResent(entry, published.origin());
-        } else if (entry.event instanceof ReplicaRecord.Merged merged && entry.isMergedIn) {
-            release(live.remove(merged.copy().id()), released);
-            if (entry.isOriginAdded && merged.copy().origin() != null) {
-                dedupe.removeMerged(merged.copy().origin());
+        } else if (entry.event instanceof ReplicaRecord.Merged merged && entry.isMessageAdded) {
+            release(live.remove(merged.copy().id()), onReleased);
+            if (entry.isPublishIdAdded && merged.copy().publishId() != null) {
+                dedupeTables.removeMerged(merged.copy().publishId());
             }
         } else if (entry.event instanceof ReplicaRecord.Resent resent) {
-            undoResent(entry, resent.origin());
-        } else if (entry.frozen != null) {
-            dedupe.refreeze(entry.frozen);
+            undoResent(entry, resent.publishId());
+        } else if (entry.freezeState != null) {
+            dedupeTables.undoThaw(entry.freezeState);
         } else if (entry.event instanceof ReplicaRecord.Queued queued
                 && queued.event() instanceof QueueEvent.Settled settled
                 && settled.why() == QueueEvent.Reason.DUPLICATE) {
-            dedupe.copies().removeAll(settled.ids());
+            dedupeTables.duplicateIds().removeAll(settled.ids());
         }
-        if (rules.has(ProtocolRule.TRUNCATION_UNDOES_SETTLES)) {
+        if (rules.isEnabled(ProtocolRule.TRUNCATION_UNDOES_SETTLES)) {
             entry.removed.forEach(live::add);
         }
-        if (entry.learned != null) {
-            known.removeAll(entry.learned);
-            transientDuplicates.removeAll(entry.learned);
+        if (entry.newlyKnownIds != null) {
+            knownIds.removeAll(entry.newlyKnownIds);
+            transientDuplicates.removeAll(entry.newlyKnownIds);
         }
-        known.remove(id);
+        knownIds.remove(id);
     }
 
-    private void undoResent(TailEvent entry, @Nullable PublishId origin) {
-        if (entry.hasResent && origin != null) {
-            dedupe.unnoteResent(origin, entry.resentBefore);
+    private void undoResent(TailEvent entry, @Nullable PublishId publishId) {
+        if (entry.hasResent && publishId != null) {
+            dedupeTables.undoRecordResent(publishId, entry.previousResentId);
         }
     }
 
-    private static void release(@Nullable LiveMessage entry, Consumer<LiveMessage> released) {
+    private static void release(@Nullable LiveMessage entry, Consumer<LiveMessage> onReleased) {
         if (entry != null) {
-            released.accept(entry);
+            onReleased.accept(entry);
         }
     }
 
     /** Messages up to this id were found, and nothing of the events that published the last ones. */
-    void raiseEnd(MessageId id) {
-        ends.set(id.epoch(), id.index());
+    void advanceEnd(MessageId id) {
+        epochEnds.set(id.epoch(), id.index());
         end = id;
         baseEnd = id;
     }
@@ -440,29 +442,29 @@ public final class ReplicaState {
     // ---- cut, compare, backfill
 
     /** Everything that the replica holds becomes base. The next event is the one after the leader's end. */
-    void beginCut(ReplicaRecord.CutBegun cut, Consumer<LiveMessage> released) {
-        for (TailEvent each : tail) {
-            each.removed.forEach(released);
+    void startCut(ReplicaRecord.CutBegun cut, Consumer<LiveMessage> onReleased) {
+        for (TailEvent event : tail) {
+            event.removed.forEach(onReleased);
         }
         tail.clear();
         unrecordedCommits = 0;
-        ends = cut.ends().copy();
-        DedupeTables before = dedupe;
-        dedupe = cut.dedupe().copy();
-        dedupe.keepFormer(before, live::contains);
+        epochEnds = cut.epochEnds().copy();
+        DedupeTables previousTables = dedupeTables;
+        dedupeTables = cut.dedupeTables().copy();
+        dedupeTables.retainPrevious(previousTables, live::contains);
         end = cut.end();
         baseEnd = end;
         lastMove = null;
     }
 
     /** Applies the result of comparing a range of ids with the leader. The range of a mere drop is empty. */
-    void cut(ReplicaRecord.Cut cut, Consumer<LiveMessage> released) {
-        live.removeAll(cut.drop(), released);
+    void applyCut(ReplicaRecord.Cut cut, Consumer<LiveMessage> onReleased) {
+        live.removeAll(cut.idsToDrop(), onReleased);
         if (cut.from().compareTo(cut.to()) <= 0) {
-            known.removeAll(IdRangeSet.range(cut.from(), cut.to()));
-            known.addAll(liveIds(cut.from(), cut.to()));
+            knownIds.removeAll(IdRangeSet.range(cut.from(), cut.to()));
+            knownIds.addAll(liveIds(cut.from(), cut.to()));
         }
-        known.addAll(cut.known());
+        knownIds.addAll(cut.known());
     }
 
     /**
@@ -472,13 +474,13 @@ public final class ReplicaState {
      * @return false if the message is settled for good, and not needed
      */
     public boolean backfill(MessageCopy copy) {
-        if (!known.contains(copy.id()) || !rules.has(ProtocolRule.BACKFILL_SKIPS_KNOWN)) {
-            known.add(copy.id());
-            return live.add(copy.entry(false));
+        if (!knownIds.contains(copy.id()) || !rules.isEnabled(ProtocolRule.BACKFILL_SKIPS_KNOWN)) {
+            knownIds.add(copy.id());
+            return live.add(copy.toEntry(false));
         }
-        LiveMessage entry = copy.entry(false);
+        LiveMessage entry = copy.toEntry(false);
         for (Iterator<TailEvent> newestFirst = tail.descendingIterator(); newestFirst.hasNext(); ) {
-            if (newestFirst.next().keep(entry)) {
+            if (newestFirst.next().attachBackfilled(entry)) {
                 return true;
             }
         }
@@ -487,7 +489,7 @@ public final class ReplicaState {
 
     /** The ids from..to that are live. */
     public IdRangeSet liveIds(MessageId from, MessageId to) {
-        return live.runs(from, to);
+        return live.ids(from, to);
     }
 
     /** Ids that are known only as long as this replica holds a transient duplicate of them. */
@@ -496,12 +498,13 @@ public final class ReplicaState {
     }
 
     /** The ids from..to that a restart forgets: live transient messages, and ids known only by duplicates of them. */
-    IdRangeSet forgottenByRestart(MessageId from, MessageId to) {
+    IdRangeSet idsLostOnRestart(MessageId from, MessageId to) {
         IdRangeSet ids = transientDuplicates.within(from, to);
         if (live.persistentCount() < live.count()) {
             live.forEach(entry -> {
-                boolean isInside = entry.id().compareTo(from) >= 0 && entry.id().compareTo(to) <= 0;
-                if (isInside && !entry.isPersistent()) {
+                boolean isInRange =
+                        entry.id().compareTo(from) >= 0 && entry.id().compareTo(to) <= 0;
+                if (isInRange && !entry.isPersistent()) {
                     ids.add(entry.id());
                 }
             });
@@ -510,7 +513,7 @@ public final class ReplicaState {
     }
 
     /** Takes over the leader's ids that are known only by a transient duplicate. */
-    void transientDuplicates(IdRangeSet ofLeader) {
-        transientDuplicates = ofLeader;
+    void setTransientDuplicates(IdRangeSet leaderIds) {
+        transientDuplicates = leaderIds;
     }
 }

@@ -12,34 +12,36 @@ import java.util.Objects;
  */
 public final class RestorePublishIds {
     /** Restores have ids from 0 to below this. Incarnations of queues never reach it. */
-    public static final long IDS = 1L << 62;
+    public static final long RESTORE_ID_LIMIT = 1L << 62;
 
     private static final long CHANNEL = 1;
 
     private RestorePublishIds() {}
 
     /** The origin of the message with this number. */
-    public static PublishId of(long restore, long number) {
-        return new PublishId(PublishId.LETTER, IDS + restore, CHANNEL, number);
+    public static PublishId of(long restoreId, long number) {
+        return new PublishId(PublishId.DEAD_LETTER_NODE, RESTORE_ID_LIMIT + restoreId, CHANNEL, number);
     }
 
     /** How many messages the restore has put into the queue, also if they have left it since. */
-    public static long count(ReplicaState state, long restore) {
-        DedupeChannel table = state.dedupe().channel(PublishId.LETTER, IDS + restore, CHANNEL);
-        return table == null ? 0 : table.highest;
+    public static long restoredCount(ReplicaState state, long restoreId) {
+        DedupeChannel table =
+                state.dedupeTables().channel(PublishId.DEAD_LETTER_NODE, RESTORE_ID_LIMIT + restoreId, CHANNEL);
+        return table == null ? 0 : table.highestNumber;
     }
 
     /** Whether the queue has no message that came after the last one of a restore. */
-    public static boolean isLast(ReplicaState state) {
+    public static boolean endsWithRestore(ReplicaState state) {
         return sources(state).stream()
-                .map(source -> state.dedupe().held(of(source - IDS, count(state, source - IDS))))
+                .map(source -> state.dedupeTables()
+                        .acceptedId(of(source - RESTORE_ID_LIMIT, restoredCount(state, source - RESTORE_ID_LIMIT))))
                 .filter(Objects::nonNull)
                 .anyMatch((MessageId last) -> state.queue().live().next(last) == null);
     }
 
     static List<Long> sources(ReplicaState state) {
-        return state.dedupe().deadLetterSources().stream()
-                .filter(source -> source >= IDS)
+        return state.dedupeTables().deadLetterSources().stream()
+                .filter(source -> source >= RESTORE_ID_LIMIT)
                 .toList();
     }
 }

@@ -8,27 +8,27 @@ import java.util.List;
  * executor.
  */
 public final class SuccessorSelector {
-    private final MetadataProposals metadata;
-    private int wanted = ReplicaSet.NOBODY;
+    private final MetadataProposals proposals;
+    private int requestedNode = ReplicaSet.NO_NODE;
     private volatile boolean isStopping;
 
-    public SuccessorSelector(MetadataProposals metadata) {
-        this.metadata = metadata;
+    public SuccessorSelector(MetadataProposals proposals) {
+        this.proposals = proposals;
     }
 
     /** The node stops. Ignored if no other replica can lead. */
-    public void stop(PlannedMove move, long nowNanos) {
+    public void startShutdownMove(PlannedMove move, long nowNanos) {
         if (!candidates(move).isEmpty()) {
             isStopping = true;
-            move.begin(nowNanos, true);
+            move.start(nowNanos, true);
         }
     }
 
     /** Placement wants that node. Ignored if it cannot lead. */
-    public void to(PlannedMove move, int node, long nowNanos) {
+    public void startMoveTo(PlannedMove move, int node, long nowNanos) {
         if (candidates(move).contains(node)) {
-            wanted = node;
-            move.begin(nowNanos, false);
+            requestedNode = node;
+            move.start(nowNanos, false);
         }
     }
 
@@ -39,36 +39,37 @@ public final class SuccessorSelector {
 
     /** Called after each batch while a planned move is under way. */
     public void advance(PlannedMove move, long nowNanos) {
-        int to = choose(candidates(move));
-        if (to == ReplicaSet.NOBODY) {
+        int successor = select(candidates(move));
+        if (successor == ReplicaSet.NO_NODE) {
             isStopping = false;
         }
-        if (move.advance(nowNanos, to != ReplicaSet.NOBODY)) {
-            metadata.proposeMove(to, move.placement().epoch(), move.placement().version());
+        if (move.advance(nowNanos, successor != ReplicaSet.NO_NODE)) {
+            proposals.proposeMove(
+                    successor, move.placement().epoch(), move.placement().version());
         }
-        if (!move.isUnderWay()) {
-            wanted = ReplicaSet.NOBODY;
+        if (!move.isInProgress()) {
+            requestedNode = ReplicaSet.NO_NODE;
         }
     }
 
-    private int choose(List<Integer> candidates) {
-        if (candidates.contains(wanted)) {
-            return wanted;
+    private int select(List<Integer> candidates) {
+        if (candidates.contains(requestedNode)) {
+            return requestedNode;
         }
-        return isStopping && !candidates.isEmpty() ? candidates.get(0) : ReplicaSet.NOBODY;
+        return isStopping && !candidates.isEmpty() ? candidates.get(0) : ReplicaSet.NO_NODE;
     }
 
     private static List<Integer> candidates(PlannedMove move) {
         ReplicaSet placement = move.placement();
         return placement.replicas().stream()
-                .filter(each -> each.node() != placement.leader() && each.isLive() && each.isInSync())
+                .filter(replica -> replica.node() != placement.leader() && replica.isLive() && replica.isInSync())
                 .map(ReplicaSet.Replica::node)
                 .toList();
     }
 
     /** The leadership ended. */
-    public void ended() {
+    public void reset() {
         isStopping = false;
-        wanted = ReplicaSet.NOBODY;
+        requestedNode = ReplicaSet.NO_NODE;
     }
 }

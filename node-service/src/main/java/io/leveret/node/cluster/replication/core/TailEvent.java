@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An event that is not known to be committed, with all that is needed to undo it. */
 public final class TailEvent {
-    private static final byte[] NONE = new byte[0];
+    private static final byte[] EMPTY_BYTES = new byte[0];
 
     /** During recovery it is without the header and body of its message. */
     public ReplicaRecord.Event event;
@@ -21,20 +21,20 @@ public final class TailEvent {
     public List<LiveMessage> removed = List.of();
     /** The ids that became known by the event, without the event's own. */
     @Nullable
-    IdRangeSet learned;
+    IdRangeSet newlyKnownIds;
     /** Published: the result of {@link DedupeTables#accept}. */
-    long highestBefore;
-    /** What {@link DedupeTables#noteResent} replaced, if {@code hasResent}. */
+    long previousHighestNumber;
+    /** What {@link DedupeTables#recordResent} replaced, if {@code hasResent}. */
     @Nullable
-    MessageId resentBefore;
+    MessageId previousResentId;
 
     boolean hasResent;
     /** Thaw: the freeze that it ended. */
-    DedupeTables.@Nullable FreezeState frozen;
+    DedupeTables.@Nullable FreezeState freezeState;
     /** Merged: whether the message was added to the queue, and its origin to the dedupe tables. */
-    public boolean isMergedIn;
+    public boolean isMessageAdded;
 
-    boolean isOriginAdded;
+    boolean isPublishIdAdded;
     /** Whether the publishes of the transient messages that it settled are journalled. */
     boolean isJournalled;
 
@@ -54,50 +54,50 @@ public final class TailEvent {
      *
      * @return false if another event settled it
      */
-    boolean keep(LiveMessage entry) {
-        if (learned == null || !learned.contains(entry.id())) {
+    boolean attachBackfilled(LiveMessage entry) {
+        if (newlyKnownIds == null || !newlyKnownIds.contains(entry.id())) {
             return false;
         }
-        learned.remove(entry.id());
+        newlyKnownIds.remove(entry.id());
         addRemoved(entry);
         return true;
     }
 
     /**
-     * The message that {@link #keep} took last has got its position in the journal. Undoing the event puts it back with
+     * The message that {@link #attachBackfilled} took last has got its position in the journal. Undoing the event puts it back with
      * that position.
      */
-    public static void placeKept(Deque<TailEvent> tail, LiveMessage placed) {
+    public static void updateBackfilledPosition(Deque<TailEvent> tail, LiveMessage positioned) {
         for (Iterator<TailEvent> newestFirst = tail.descendingIterator(); newestFirst.hasNext(); ) {
-            List<LiveMessage> kept = newestFirst.next().removed;
-            int last = kept.size() - 1;
-            if (last >= 0 && kept.get(last).id().equals(placed.id())) {
-                kept.set(last, placed);
+            List<LiveMessage> removedMessages = newestFirst.next().removed;
+            int lastIndex = removedMessages.size() - 1;
+            if (lastIndex >= 0 && removedMessages.get(lastIndex).id().equals(positioned.id())) {
+                removedMessages.set(lastIndex, positioned);
                 return;
             }
         }
     }
 
     /** Removes from the dedupe tables what the replica may forget when the event is committed. */
-    void forgetIn(DedupeTables dedupe) {
+    void trimDedupeTables(DedupeTables dedupe) {
         if (event instanceof ReplicaRecord.Queued queued) {
             if (queued.event() instanceof QueueEvent.Published published && published.origin() != null) {
                 dedupe.trim(published.origin(), published.floor());
             }
         } else if (event instanceof ReplicaRecord.ChannelClosed closed) {
-            dedupe.close(closed.channel(), closed.isLost());
+            dedupe.closeChannel(closed.channel(), closed.isLost());
         } else if (event instanceof ReplicaRecord.DeadLettersSettled settled) {
-            dedupe.forgetDeadLetters(settled.source(), settled.floor(), settled.deadLetters());
+            dedupe.removeDeadLetters(settled.source(), settled.floor(), settled.deadLetters());
         } else if (event instanceof ReplicaRecord.Thaw) {
-            dedupe.dropClosed();
+            dedupe.removeClosedChannels();
         }
     }
 
     /** The event without the header and body of its message, which are in the journal. */
-    ReplicaRecord.Event bodiless() {
+    ReplicaRecord.Event withoutBody() {
         if (event instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published published) {
             QueueEvent.Published stripped = new QueueEvent.Published(
-                    bodiless(published.message()),
+                    withoutBody(published.message()),
                     published.origin(),
                     published.floor(),
                     published.isResent(),
@@ -109,8 +109,8 @@ public final class TailEvent {
             MessageCopy copy = merged.copy();
             MessageCopy stripped = new MessageCopy(
                     copy.id(),
-                    bodiless(copy.message()),
-                    copy.origin(),
+                    withoutBody(copy.message()),
+                    copy.publishId(),
                     copy.isRedelivered(),
                     copy.priority(),
                     copy.expiresAtMillis());
@@ -119,17 +119,17 @@ public final class TailEvent {
         return event;
     }
 
-    private static Message bodiless(Message message) {
-        return new Message(message.exchange(), message.routingKey(), NONE, NONE, message.isPersistent())
+    private static Message withoutBody(Message message) {
+        return new Message(message.exchange(), message.routingKey(), EMPTY_BYTES, EMPTY_BYTES, message.isPersistent())
                 .withOrigin(message.origin());
     }
 
     /** Drops everything of the message that undoing the event does not need. Recovery holds many events. */
-    void forgetMessage() {
+    void stripMessage() {
         if (event instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published published) {
             Message message = published.message();
             QueueEvent.Published stripped = new QueueEvent.Published(
-                    new Message("", "", NONE, NONE, message.isPersistent()).withOrigin(message.origin()),
+                    new Message("", "", EMPTY_BYTES, EMPTY_BYTES, message.isPersistent()).withOrigin(message.origin()),
                     published.origin(),
                     published.floor(),
                     published.isResent(),
@@ -137,7 +137,7 @@ public final class TailEvent {
                     published.expiresAtMillis());
             event = new ReplicaRecord.Queued(queued.id(), stripped);
         } else {
-            event = bodiless();
+            event = withoutBody();
         }
     }
 }

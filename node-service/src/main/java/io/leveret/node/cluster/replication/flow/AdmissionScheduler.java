@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Deterministic and thread-safe. Bound: one request for each queue.
  */
 public final class AdmissionScheduler {
-    private static final Comparator<Request> ORDER =
-            Comparator.<Request>comparingLong(each -> each.finishTime).thenComparingLong(each -> each.sequence);
+    private static final Comparator<Request> ORDER = Comparator.<Request>comparingLong(request -> request.finishTime)
+            .thenComparingLong(request -> request.sequence);
 
     /** The window of one node. */
     public static final class Window {
-        private long used;
+        private long usedBytes;
         private long storedBytes;
 
         /** Whether a request waits for it, which later ones must not overtake. */
@@ -54,7 +54,7 @@ public final class AdmissionScheduler {
     }
 
     private final long windowBytes;
-    private final Map<Integer, Window> byNode = new HashMap<>();
+    private final Map<Integer, Window> windowsByNode = new HashMap<>();
 
     /** Grouped by their windows, so that a dispatch looks only at the first request of each group. */
     private final Map<List<Window>, TreeSet<Request>> waiting = new HashMap<>();
@@ -68,7 +68,7 @@ public final class AdmissionScheduler {
     }
 
     public synchronized Window window(int node) {
-        return byNode.computeIfAbsent(node, key -> new Window());
+        return windowsByNode.computeIfAbsent(node, key -> new Window());
     }
 
     /** What a message takes of a window. A larger one passes one at a time, and leaves capacity for small ones. */
@@ -83,7 +83,7 @@ public final class AdmissionScheduler {
     public synchronized boolean tryAcquire(List<Window> windows, long bytes, long heldBytes) {
         for (int i = 0; i < windows.size(); i++) {
             Window window = windows.get(i);
-            if (window.isContended || window.used + heldBytes + bytes > windowBytes) {
+            if (window.isContended || window.usedBytes + heldBytes + bytes > windowBytes) {
                 return false;
             }
         }
@@ -94,7 +94,7 @@ public final class AdmissionScheduler {
     /** Takes the bytes whether they fit or not. For the holder of a granted request. */
     public synchronized void acquire(List<Window> windows, long bytes) {
         for (int i = 0; i < windows.size(); i++) {
-            windows.get(i).used += bytes;
+            windows.get(i).usedBytes += bytes;
         }
     }
 
@@ -105,12 +105,12 @@ public final class AdmissionScheduler {
     }
 
     /** How much the node has stored so far, or -1 if no request waits for its window. */
-    public synchronized long storedWhileContended(Window window) {
+    public synchronized long storedBytesIfContended(Window window) {
         return window.isContended ? window.storedBytes : -1;
     }
 
     public synchronized void release(Window window, long bytes) {
-        window.used -= bytes;
+        window.usedBytes -= bytes;
         if (window.isContended) {
             dispatch();
         }
@@ -156,7 +156,7 @@ public final class AdmissionScheduler {
     }
 
     private void dispatch() {
-        for (Request next = next(); next != null; next = next()) {
+        for (Request next = nextGrantable(); next != null; next = nextGrantable()) {
             // As if all waiting queues had been served at the same rate.
             virtualTime += Math.max(1, next.bytes / waitingCount);
             remove(next);
@@ -166,15 +166,15 @@ public final class AdmissionScheduler {
     }
 
     /** The earliest request that fits. Those before it mark the windows that they wait for. */
-    private @Nullable Request next() {
-        byNode.values().forEach(each -> each.isContended = false);
+    private @Nullable Request nextGrantable() {
+        windowsByNode.values().forEach(window -> window.isContended = false);
         List<Request> heads = new ArrayList<>(waiting.size());
         waiting.values().forEach(group -> heads.add(group.first()));
         heads.sort(ORDER);
         for (Request head : heads) {
             boolean fits = true;
             for (Window window : head.windows) {
-                window.isContended |= window.used + head.bytes > windowBytes;
+                window.isContended |= window.usedBytes + head.bytes > windowBytes;
                 fits &= !window.isContended;
             }
             if (fits) {

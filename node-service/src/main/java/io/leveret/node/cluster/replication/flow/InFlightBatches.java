@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 /** The batches of one queue's events that one replica has not stored yet. Owned by the queue's executor. */
 public final class InFlightBatches {
     /** @param hasPersistent whether the batch is stored only after an fsync, instead of on receipt */
-    public record Batch(MessageId last, long bytes, boolean hasPersistent) {}
+    public record Batch(MessageId lastEvent, long bytes, boolean hasPersistent) {}
 
     private final ArrayDeque<Batch> batches = new ArrayDeque<>(1);
     private long bytes;
@@ -22,12 +22,12 @@ public final class InFlightBatches {
 
     /** Removes the batches that the replica has stored. @return their size */
     public long acknowledge(MessageId received, MessageId durable) {
-        long before = bytes;
+        long bytesBefore = bytes;
         for (Batch first = batches.peek();
-                first != null && first.last().compareTo(first.hasPersistent() ? durable : received) <= 0;
+                first != null && first.lastEvent().compareTo(first.hasPersistent() ? durable : received) <= 0;
                 first = batches.peek()) {
             bytes -= batches.remove().bytes();
         }
-        return before - bytes;
+        return bytesBefore - bytes;
     }
 }

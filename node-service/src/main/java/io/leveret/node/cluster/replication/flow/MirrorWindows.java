@@ -16,34 +16,34 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class MirrorWindows {
     private static final class Window {
-        final AtomicLong all;
+        final AtomicLong nodeBytes;
         final MirrorSession session;
         final InFlightBatches inFlight = new InFlightBatches();
         boolean isFull;
-        boolean isEnded;
+        boolean isReported;
 
-        Window(AtomicLong all, MirrorSession session) {
-            this.all = all;
+        Window(AtomicLong nodeBytes, MirrorSession session) {
+            this.nodeBytes = nodeBytes;
             this.session = session;
         }
 
-        void clear() {
-            all.addAndGet(-inFlight.bytes());
+        void release() {
+            nodeBytes.addAndGet(-inFlight.bytes());
         }
 
         void acknowledge() {
-            long stored = inFlight.acknowledge(session.received(), session.durable());
-            if (stored > 0) {
-                all.addAndGet(-stored);
+            long storedBytes = inFlight.acknowledge(session.received(), session.durable());
+            if (storedBytes > 0) {
+                nodeBytes.addAndGet(-storedBytes);
             }
         }
     }
 
-    private final PeerBacklogTracker byNode;
+    private final PeerBacklogTracker peerBacklog;
     private final Map<Integer, Window> windows = new HashMap<>();
 
-    public MirrorWindows(PeerBacklogTracker byNode) {
-        this.byNode = byNode;
+    public MirrorWindows(PeerBacklogTracker peerBacklog) {
+        this.peerBacklog = peerBacklog;
     }
 
     /**
@@ -53,18 +53,19 @@ public final class MirrorWindows {
      * @return false if the mirror gets nothing more in this session
      */
     public boolean tryAdd(MirrorSession session, InFlightBatches.Batch batch, boolean isAdmitted) {
-        Window window = windows.computeIfAbsent(session.node(), node -> new Window(byNode.of(node), session));
+        Window window = windows.computeIfAbsent(session.node(), node -> new Window(peerBacklog.counter(node), session));
         window.acknowledge();
-        window.isFull |= !isAdmitted && window.inFlight.bytes() >= PeerBacklogTracker.allowed(window.all.get());
+        window.isFull |=
+                !isAdmitted && window.inFlight.bytes() >= PeerBacklogTracker.mirrorAllowance(window.nodeBytes.get());
         if (!window.isFull) {
             window.inFlight.add(batch);
-            byNode.sent(session.node(), batch.bytes(), window.all.addAndGet(batch.bytes()));
+            peerBacklog.onSent(session.node(), batch.bytes(), window.nodeBytes.addAndGet(batch.bytes()));
         }
         return !window.isFull;
     }
 
     /** The size of the events that the mirror has not stored. */
-    public long unansweredBytes(MirrorSession session) {
+    public long unackedBytes(MirrorSession session) {
         Window window = windows.get(session.node());
         return window == null ? 0 : window.inFlight.bytes();
     }
@@ -76,38 +77,38 @@ public final class MirrorWindows {
     }
 
     /** Takes the answers of the batch. @return the sessions that must end, each once */
-    public List<MirrorSession> full(LeaderCore core) {
-        List<MirrorSession> full = List.of();
-        for (Iterator<Window> all = windows.values().iterator(); all.hasNext(); ) {
-            Window each = all.next();
-            each.acknowledge();
-            if (core.placement().replica(each.session.node()) == null) {
+    public List<MirrorSession> pollFullSessions(LeaderCore core) {
+        List<MirrorSession> fullSessions = List.of();
+        for (Iterator<Window> iterator = windows.values().iterator(); iterator.hasNext(); ) {
+            Window window = iterator.next();
+            window.acknowledge();
+            if (core.placement().replica(window.session.node()) == null) {
                 // A removed mirror acknowledges nothing more.
-                each.clear();
-                all.remove();
-            } else if (each.isFull && !each.isEnded) {
-                each.isEnded = true;
-                full = full.isEmpty() ? new ArrayList<>() : full;
-                full.add(each.session);
+                window.release();
+                iterator.remove();
+            } else if (window.isFull && !window.isReported) {
+                window.isReported = true;
+                fullSessions = fullSessions.isEmpty() ? new ArrayList<>() : fullSessions;
+                fullSessions.add(window.session);
             }
         }
-        return full;
+        return fullSessions;
     }
 
     /**
      * A new session begins, for which the mirror has asked after it had received everything; or the link has ended. An
      * ended session counts until then, because what it was sent still fills the link.
      */
-    public void forget(int node) {
+    public void remove(int node) {
         Window window = windows.remove(node);
         if (window != null) {
-            window.clear();
+            window.release();
         }
     }
 
     /** The leadership has ended. */
     public void close() {
-        windows.values().forEach(Window::clear);
+        windows.values().forEach(Window::release);
         windows.clear();
     }
 }

@@ -18,16 +18,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SyncScheduler {
     /** The priority of a merge. It goes first, and ignores alarms, because its messages exist nowhere else. */
-    public static final long MERGE = -1;
+    public static final long MERGE_PRIORITY = -1;
 
     static final int MAX_READS = 8;
     static final long MAX_BYTES = 4 << 20;
 
-    private static final Comparator<Permit> ORDER =
-            Comparator.<Permit>comparingLong(each -> each.request.missing()).thenComparingLong(each -> each.sequence);
+    private static final Comparator<Permit> ORDER = Comparator.<Permit>comparingLong(
+                    permit -> permit.request.missingCount())
+            .thenComparingLong(permit -> permit.sequence);
 
-    /** @param missing how many messages the receiver lacks, or {@link #MERGE} */
-    public record Request(PeerLink link, long missing, long bytes) {}
+    /** @param missingCount how many messages the receiver lacks, or {@link #MERGE_PRIORITY} */
+    public record Request(PeerLink link, long missingCount, long bytes) {}
 
     /** The memory for one read, until its messages are in the link's outbox. */
     public final class Permit {
@@ -47,23 +48,25 @@ public final class SyncScheduler {
         /** Called once. */
         public void release() {
             synchronized (SyncScheduler.this) {
-                reads--;
-                bytes -= bytes();
+                activeReads--;
+                reservedBytes -= bytes();
                 dispatch();
             }
         }
     }
 
-    private final Map<PeerLink, TreeSet<Permit>> waiting = new HashMap<>();
+    private final Map<PeerLink, TreeSet<Permit>> waitingByLink = new HashMap<>();
     private long nextSequence;
-    private int reads;
-    private long bytes;
+    private int activeReads;
+    private long reservedBytes;
     private boolean isBackfillPaused;
 
     /** @param onGranted runs on any thread while the scheduler is locked, so it may only hand the permit over */
     public synchronized Permit submit(Request request, Consumer<Permit> onGranted) {
         Permit permit = new Permit(request, onGranted);
-        waiting.computeIfAbsent(request.link(), link -> new TreeSet<>(ORDER)).add(permit);
+        waitingByLink
+                .computeIfAbsent(request.link(), link -> new TreeSet<>(ORDER))
+                .add(permit);
         dispatch();
         return permit;
     }
@@ -75,35 +78,35 @@ public final class SyncScheduler {
     }
 
     private void remove(Permit permit) {
-        waiting.computeIfPresent(permit.request.link(), (link, queue) -> {
+        waitingByLink.computeIfPresent(permit.request.link(), (link, queue) -> {
             queue.remove(permit);
             return queue.isEmpty() ? null : queue;
         });
     }
 
     /** A memory or disk alarm began or ended. */
-    public synchronized void pauseBackfill(boolean isPaused) {
+    public synchronized void setBackfillPaused(boolean isPaused) {
         isBackfillPaused = isPaused;
         dispatch();
     }
 
     /** Grants what fits. Call it when a link has credit again, or has ended. */
     public synchronized void dispatch() {
-        for (TreeSet<Permit> queue = next(); queue != null; queue = next()) {
+        for (TreeSet<Permit> queue = nextReadyQueue(); queue != null; queue = nextReadyQueue()) {
             Permit first = queue.first();
-            if (reads > 0 && (reads >= MAX_READS || bytes + first.bytes() > MAX_BYTES)) {
+            if (activeReads > 0 && (activeReads >= MAX_READS || reservedBytes + first.bytes() > MAX_BYTES)) {
                 return;
             }
             remove(first);
-            reads++;
-            bytes += first.bytes();
+            activeReads++;
+            reservedBytes += first.bytes();
             first.onGranted.accept(first);
         }
     }
 
-    private @Nullable TreeSet<Permit> next() {
+    private @Nullable TreeSet<Permit> nextReadyQueue() {
         TreeSet<Permit> best = null;
-        for (TreeSet<Permit> each : waiting.values()) {
+        for (TreeSet<Permit> each : waitingByLink.values()) {
             if (isReady(each.first().request) && (best == null || ORDER.compare(each.first(), best.first()) < 0)) {
                 best = each;
             }
@@ -115,6 +118,6 @@ public final class SyncScheduler {
     private boolean isReady(Request request) {
         return !request.link().isOpen()
                 || (request.link().isWritable(TrafficClass.BACKFILL)
-                        && (!isBackfillPaused || request.missing() == MERGE));
+                        && (!isBackfillPaused || request.missingCount() == MERGE_PRIORITY));
     }
 }

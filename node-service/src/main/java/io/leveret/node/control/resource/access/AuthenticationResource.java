@@ -48,44 +48,44 @@ public final class AuthenticationResource {
 
     public void addTo(Routes routes) {
         routes.add("POST", "authenticate", this::authenticate)
-                .add("GET", "users/{user}/rights", this::ofInternalUser)
+                .add("GET", "users/{user}/rights", this::getInternalUser)
                 .addForOperator("POST", "explain-login", this::explain)
-                .add("GET", "auth-chain", this::chain)
-                .add("GET", "auth-backends", request -> HandlerResponse.of(backendsOfAllNodes()))
-                .add("GET", "node/auth-backends", request -> HandlerResponse.of(backendsHere()));
+                .add("GET", "auth-chain", this::listChain)
+                .add("GET", "auth-backends", request -> HandlerResponse.ok(backendsOfAllNodes()))
+                .add("GET", "node/auth-backends", request -> HandlerResponse.ok(localBackends()));
     }
 
     private Authenticator authenticator() {
-        return resources.scope().authenticator();
+        return resources.context().authenticator();
     }
 
     private HandlerResponse authenticate(ControlRequest request) {
         Credentials credentials = request.json(Credentials.class);
-        String with = request.query().getOrDefault("with", "");
-        if (with.equals("ticket")) {
-            return renew(resources.tickets().open(credentials.password()), address(credentials.peerHost()));
+        String method = request.query().getOrDefault("with", "");
+        if (method.equals("ticket")) {
+            return renew(resources.tickets().decrypt(credentials.password()), parseAddress(credentials.peerHost()));
         }
-        Predicate<ChainLink> isTried = switch (with) {
+        Predicate<ChainLink> backendFilter = switch (method) {
             case "password" -> link -> true;
-            case "token" -> ChainLink::takesTokens;
+            case "token" -> ChainLink::usesTokens;
             // An older admin would go on with the name, which means the internal user.
             default -> ChainLink.INTERNAL::equals;
         };
-        Attempt attempt = attempt(credentials);
-        Login login = Await.<@Nullable Login>result(authenticator().logIn(attempt, isTried));
+        Attempt attempt = toAttempt(credentials);
+        Login login = Await.<@Nullable Login>result(authenticator().logIn(attempt, backendFilter));
         // The operator checks a password for another client. All others log in.
         if (!request.query().containsKey("by")) {
             String user = login == null ? attempt.user() : login.user().value();
-            authenticator().attempts().count(LoginAttempts.HTTP, attempt.from(), user, login != null);
+            authenticator().attempts().recordAttempt(LoginAttempts.HTTP, attempt.clientAddress(), user, login != null);
         }
-        return accepted(login, credentials.password());
+        return loginResponse(login, credentials.password());
     }
 
     /** A session lasts as long as its token, or as its backend accepts the password. */
-    private HandlerResponse renew(Ticket ticket, InetAddress from) {
+    private HandlerResponse renew(Ticket ticket, InetAddress peerAddress) {
         Login login = ticket.login();
         String password = ticket.password();
-        boolean isValidToken = login.link().takesTokens() && !authenticator().isExpired(login);
+        boolean isValidToken = login.link().usesTokens() && !authenticator().isExpired(login);
         if (password == null && !isValidToken) {
             throw ControlApiException.loginFailed();
         }
@@ -96,42 +96,43 @@ public final class AuthenticationResource {
                     "it is not in auth_backends on every node. If it has been removed, log in again");
         }
         if (password == null) {
-            return accepted(login, null);
+            return loginResponse(login, null);
         }
-        Attempt attempt = new Attempt(login.user().value(), password.getBytes(StandardCharsets.UTF_8), from);
-        return accepted(Await.<@Nullable Login>result(authenticator().logIn(attempt, login.link()::equals)), password);
+        Attempt attempt = new Attempt(login.user().value(), password.getBytes(StandardCharsets.UTF_8), peerAddress);
+        return loginResponse(
+                Await.<@Nullable Login>result(authenticator().logIn(attempt, login.link()::equals)), password);
     }
 
-    private HandlerResponse accepted(@Nullable Login login, @Nullable String password) {
+    private HandlerResponse loginResponse(@Nullable Login login, @Nullable String password) {
         if (login == null) {
             throw ControlApiException.loginFailed();
         }
-        DefinitionsImage image = resources.scope().store().image();
-        if (login.hasInternalRights() && image.user(login.user()) == null) {
+        DefinitionsImage image = resources.context().store().image();
+        if (login.hasInternalPermissions() && image.user(login.user()) == null) {
             throw ControlApiException.loginFailed();
         }
-        return HandlerResponse.of(view(new Ticket(login, login.link().takesTokens() ? null : password), image));
+        return HandlerResponse.ok(view(new Ticket(login, login.link().usesTokens() ? null : password), image));
     }
 
-    private HandlerResponse ofInternalUser(ControlRequest request) {
-        Login login = new Login(UserResource.name(request.part("user")));
+    private HandlerResponse getInternalUser(ControlRequest request) {
+        Login login = new Login(UserResource.name(request.pathParam("user")));
         DefinitionsImage image = resources.cluster().image().definitions();
         if (image.user(login.user()) == null) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.of(view(new Ticket(login, null), image));
+        return HandlerResponse.ok(view(new Ticket(login, null), image));
     }
 
     private AuthenticatedUser view(Ticket ticket, DefinitionsImage image) {
         Login login = ticket.login();
-        PermissionChecker rights = resources.rightsOf(login);
-        List<String> tags = rights.tags();
+        PermissionChecker permissions = resources.permissionsOf(login);
+        List<String> tags = permissions.tags();
         UserDefinition user = login.isInternal() ? image.user(login.user()) : null;
         String password = user == null ? "" : user.passwordHash() + "\n" + user.hashingAlgorithm();
         return new AuthenticatedUser(
                 login.user().value(),
                 tags,
-                rights.enterable(image.vhosts().keySet()).stream()
+                permissions.accessibleVhosts(image.vhosts().keySet()).stream()
                         .map(VhostName::value)
                         .toList(),
                 // A digest, because it says nothing about the password's hash.
@@ -140,23 +141,23 @@ public final class AuthenticationResource {
                         ? null
                         : new AuthenticatedUser.External(
                                 login.link().toString(),
-                                resources.tickets().seal(ticket),
+                                resources.tickets().encrypt(ticket),
                                 login.expires() ? Long.valueOf(login.account().expiresAtMillis()) : null));
     }
 
     private HandlerResponse explain(ControlRequest request) {
-        Attempt attempt = attempt(request.json(Credentials.class));
-        return HandlerResponse.of(new LoginExplainer(resources.scope(), request.query()).explain(attempt));
+        Attempt attempt = toAttempt(request.json(Credentials.class));
+        return HandlerResponse.ok(new LoginExplainer(resources.context(), request.query()).explain(attempt));
     }
 
-    private static Attempt attempt(Credentials credentials) {
+    private static Attempt toAttempt(Credentials credentials) {
         return new Attempt(
                 credentials.username(),
                 credentials.password().getBytes(StandardCharsets.UTF_8),
-                address(credentials.peerHost()));
+                parseAddress(credentials.peerHost()));
     }
 
-    private static InetAddress address(String host) {
+    private static InetAddress parseAddress(String host) {
         // Only literal addresses are accepted. Looking up a name would take time, and its owner could forge the answer.
         if (!host.matches("[0-9.]+|\\[?[0-9a-fA-F:.%]*:[0-9a-zA-Z:.%]*\\]?")) {
             throw ControlApiException.badRequest("peer_host is not an IP address: " + host);
@@ -168,40 +169,40 @@ public final class AuthenticationResource {
         }
     }
 
-    private HandlerResponse chain(ControlRequest request) {
-        return HandlerResponse.of(
+    private HandlerResponse listChain(ControlRequest request) {
+        return HandlerResponse.ok(
                 authenticator().chain().stream().map(ChainLink::toString).toList());
     }
 
-    private List<AuthBackendView> backendsHere() {
-        String node = resources.scope().store().localNode().value();
+    private List<AuthBackendView> localBackends() {
+        String node = resources.context().store().localNode().value();
         List<ResilientAuthBackend> backends = authenticator().externalBackends();
         Await.result(CompletableFuture.allOf(backends.stream()
-                .map(each -> each.probe().toCompletableFuture())
+                .map(backend -> backend.probe().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new)));
         return backends.stream()
-                .map(each -> new AuthBackendView(node, each.name(), each.fault()))
+                .map(backend -> new AuthBackendView(node, backend.name(), backend.failureReason()))
                 .toList();
     }
 
     private List<AuthBackendView> backendsOfAllNodes() {
-        ClusterImage image = resources.scope().store().cluster();
-        List<CompletionStage<List<AuthBackendView>>> others =
-                image.liveBesides(resources.scope().store().localNode()).stream()
+        ClusterImage image = resources.context().store().cluster();
+        List<CompletionStage<List<AuthBackendView>>> remoteBackends =
+                image.otherLiveNodes(resources.context().store().localNode()).stream()
                         .map(node -> backendsOf(node, image))
                         .toList();
-        List<AuthBackendView> all = new ArrayList<>(backendsHere());
-        others.forEach(each -> all.addAll(Await.result(each)));
-        return all;
+        List<AuthBackendView> backends = new ArrayList<>(localBackends());
+        remoteBackends.forEach(each -> backends.addAll(Await.result(each)));
+        return backends;
     }
 
     private CompletionStage<List<AuthBackendView>> backendsOf(NodeName node, ClusterImage image) {
         return resources
                 .peers()
-                .ask(image, node, "GET", "/node/auth-backends", new byte[0])
-                .thenApply(answer -> answer.status() == NOT_FOUND // an older release has none
+                .request(image, node, "GET", "/node/auth-backends", new byte[0])
+                .thenApply(response -> response.status() == NOT_FOUND // an older release has none
                         ? List.<AuthBackendView>of()
-                        : List.of(Json.convert(Json.parse(answer.body()), AuthBackendView[].class)))
+                        : List.of(Json.convert(Json.parse(response.body()), AuthBackendView[].class)))
                 .exceptionally(thrown -> List.of(new AuthBackendView(node.value(), null, "the node did not answer")));
     }
 }

@@ -22,18 +22,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Answers {@code explain_login}. Blocks while the backends answer. */
-record LoginExplainer(ControlContext scope, Map<String, String> query) {
+record LoginExplainer(ControlContext context, Map<String, String> query) {
     private static final String ALLOWED = "allowed";
     private static final String REFUSED = "refused";
     private static final String UNAVAILABLE = "unavailable";
 
     LoginExplanation explain(LoginChain.Attempt attempt) {
-        LoginChain.Verdict verdict = Await.result(scope.authenticator().explain(attempt));
+        LoginChain.Verdict verdict = Await.result(context.authenticator().explain(attempt));
         Login login = verdict.login();
         return new LoginExplanation(
-                scope.store().localNode().value(),
+                context.store().localNode().value(),
                 verdict.steps().stream().map(LoginExplainer::view).toList(),
-                login == null ? null : user(login));
+                login == null ? null : explainUser(login));
     }
 
     private static LoginExplanation.Step view(LoginChain.Step step) {
@@ -47,58 +47,58 @@ record LoginExplainer(ControlContext scope, Map<String, String> query) {
                 step.backend(), step.isAuthentication() ? "authentication" : "authorisation", outcome, notes);
     }
 
-    private LoginExplanation.User user(Login login) {
-        List<Access> access = new ArrayList<>();
-        for (AccessCheck each : questions(login)) {
-            Access answer = access(login, each);
-            access.add(answer);
+    private LoginExplanation.User explainUser(Login login) {
+        List<Access> results = new ArrayList<>();
+        for (AccessCheck check : accessChecks(login)) {
+            Access result = explainAccess(login, check);
+            results.add(result);
             // An outage would cost a timeout for each further question.
-            if (answer.outcome().equals(UNAVAILABLE)
+            if (result.outcome().equals(UNAVAILABLE)
                     || (query.containsKey("vhost")
-                            && each.kind() == AccessCheck.Kind.VHOST
-                            && answer.outcome().equals(REFUSED))) {
+                            && check.kind() == AccessCheck.Kind.VHOST
+                            && result.outcome().equals(REFUSED))) {
                 break;
             }
         }
         return new LoginExplanation.User(
                 login.user().value(),
                 login.link().toString(),
-                scope.authenticator().rightsOf(login).tags(),
+                context.authenticator().checkerFor(login).tags(),
                 login.expires() ? Long.valueOf(login.account().expiresAtMillis()) : null,
-                access);
+                results);
     }
 
-    private List<AccessCheck> questions(Login login) {
-        String named = query.get("vhost");
-        if (named == null) {
-            return scope.store().image().vhosts().keySet().stream()
-                    .map(each -> AccessCheck.vhost(each, login.peerHost()))
+    private List<AccessCheck> accessChecks(Login login) {
+        String vhostName = query.get("vhost");
+        if (vhostName == null) {
+            return context.store().image().vhosts().keySet().stream()
+                    .map(vhost -> AccessCheck.vhost(vhost, login.peerHost()))
                     .toList();
         }
-        VhostName vhost = new VhostName(named);
-        if (scope.store().image().vhost(vhost) == null) {
+        VhostName vhost = new VhostName(vhostName);
+        if (context.store().image().vhost(vhost) == null) {
             throw ControlApiException.badRequest("vhost '" + vhost + "' does not exist");
         }
-        List<AccessCheck> questions = new ArrayList<>(List.of(AccessCheck.vhost(vhost, login.peerHost())));
+        List<AccessCheck> checks = new ArrayList<>(List.of(AccessCheck.vhost(vhost, login.peerHost())));
         String key = query.get("routing-key");
         for (AccessCheck.Kind kind : List.of(AccessCheck.Kind.QUEUE, AccessCheck.Kind.EXCHANGE)) {
-            String name = query.get(kind.word());
+            String name = query.get(kind.lowerCaseName());
             if (name != null) {
-                for (Permission each : Permission.values()) {
-                    questions.add(AccessCheck.resource(kind, vhost, name, each));
-                    if (kind == AccessCheck.Kind.EXCHANGE && key != null && each != Permission.CONFIGURE) {
-                        questions.add(AccessCheck.topic(vhost, name, each, key));
+                for (Permission permission : Permission.values()) {
+                    checks.add(AccessCheck.resource(kind, vhost, name, permission));
+                    if (kind == AccessCheck.Kind.EXCHANGE && key != null && permission != Permission.CONFIGURE) {
+                        checks.add(AccessCheck.topic(vhost, name, permission, key));
                     }
                 }
             }
         }
-        return questions;
+        return checks;
     }
 
-    private Access access(Login login, AccessCheck question) {
+    private Access explainAccess(Login login, AccessCheck check) {
         List<String> notes = new CopyOnWriteArrayList<>();
-        String outcome = Await.result(scope.authenticator()
-                .explain(login, question, notes::add)
+        String outcome = Await.result(context.authenticator()
+                .explain(login, check, notes::add)
                 .handle((isAllowed, thrown) -> {
                     if (thrown == null) {
                         return isAllowed ? ALLOWED : REFUSED;
@@ -106,18 +106,18 @@ record LoginExplainer(ControlContext scope, Map<String, String> query) {
                     notes.add(((BackendUnavailableException) Causes.unwrap(thrown)).reason());
                     return UNAVAILABLE;
                 }));
-        Authorizer rights = scope.authenticator().backendRights(login);
-        String missing = outcome.equals(REFUSED) ? rights.missing(question) : null;
-        if (missing != null) {
-            notes.add(missing);
-        } else if (outcome.equals(ALLOWED) && question.kind() == AccessCheck.Kind.VHOST) {
-            rights.scopesIn(question.vhost()).forEach(each -> notes.add(each.toString()));
+        Authorizer authorizer = context.authenticator().authorizerFor(login);
+        String missingPermission = outcome.equals(REFUSED) ? authorizer.refusalHint(check) : null;
+        if (missingPermission != null) {
+            notes.add(missingPermission);
+        } else if (outcome.equals(ALLOWED) && check.kind() == AccessCheck.Kind.VHOST) {
+            authorizer.scopesIn(check.vhost()).forEach(scope -> notes.add(scope.toString()));
             notes.addAll(patterns(
-                    login.hasInternalRights()
-                            ? scope.store().image().permission(login.user(), question.vhost())
+                    login.hasInternalPermissions()
+                            ? context.store().image().permission(login.user(), check.vhost())
                             : null));
         }
-        return new Access(subject(question), outcome, notes);
+        return new Access(describe(check), outcome, notes);
     }
 
     private static List<String> patterns(@Nullable PermissionDefinition permission) {
@@ -127,12 +127,12 @@ record LoginExplainer(ControlContext scope, Map<String, String> query) {
                         + permission.read() + "'");
     }
 
-    private static String subject(AccessCheck question) {
-        String permission = question.permission().word();
-        return switch (question.kind()) {
-            case VHOST -> "vhost '" + question.vhost() + "'";
-            case QUEUE, EXCHANGE -> permission + " " + question.kind().word() + " '" + question.name() + "'";
-            case TOPIC -> permission + " topic '" + question.routingKey() + "' in exchange '" + question.name() + "'";
+    private static String describe(AccessCheck check) {
+        String permission = check.permission().lowerCaseName();
+        return switch (check.kind()) {
+            case VHOST -> "vhost '" + check.vhost() + "'";
+            case QUEUE, EXCHANGE -> permission + " " + check.kind().lowerCaseName() + " '" + check.name() + "'";
+            case TOPIC -> permission + " topic '" + check.routingKey() + "' in exchange '" + check.name() + "'";
         };
     }
 }

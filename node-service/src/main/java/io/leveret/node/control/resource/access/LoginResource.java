@@ -22,43 +22,47 @@ public final class LoginResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "auth/attempts/{node}", request -> at(request, "", list(LoginAttempts::protocols)))
+        routes.add(
+                        "GET",
+                        "auth/attempts/{node}",
+                        request -> handleOrForward(request, "", list(LoginAttempts::protocols)))
                 .add(
                         "GET",
                         "auth/attempts/{node}/source",
-                        request -> at(request, "/source", list(LoginAttempts::sources)))
-                .add("DELETE", "auth/attempts/{node}", request -> at(request, "", LoginResource::reset))
+                        request -> handleOrForward(request, "/source", list(LoginAttempts::sources)))
+                .add("DELETE", "auth/attempts/{node}", request -> handleOrForward(request, "", LoginResource::reset))
                 .addForOperator("PUT", "node/login-sources", request -> trackSources(true))
                 .addForOperator("DELETE", "node/login-sources", request -> trackSources(false));
     }
 
-    private HandlerResponse trackSources(boolean isOn) {
-        resources.scope().authenticator().attempts().trackSources(isOn);
-        return HandlerResponse.done();
+    private HandlerResponse trackSources(boolean isEnabled) {
+        resources.context().authenticator().attempts().setTrackSources(isEnabled);
+        return HandlerResponse.noContent();
     }
 
     private static Function<LoginAttempts, HandlerResponse> list(
             Function<LoginAttempts, List<LoginAttempts.Row>> rows) {
-        return attempts -> HandlerResponse.of(
+        return attempts -> HandlerResponse.ok(
                 rows.apply(attempts).stream().map(LoginResource::view).toList());
     }
 
     private static HandlerResponse reset(LoginAttempts attempts) {
         attempts.reset();
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 
     /** Answers for this node, or forwards the request to the node that it names. */
-    private HandlerResponse at(ControlRequest request, String what, Function<LoginAttempts, HandlerResponse> here) {
-        NodeName node = new NodeName(request.part("node"));
-        ControlContext scope = resources.scope();
-        if (node.equals(scope.store().localNode())) {
-            return here.apply(scope.authenticator().attempts());
+    private HandlerResponse handleOrForward(
+            ControlRequest request, String pathSuffix, Function<LoginAttempts, HandlerResponse> localHandler) {
+        NodeName node = new NodeName(request.pathParam("node"));
+        ControlContext context = resources.context();
+        if (node.equals(context.store().localNode())) {
+            return localHandler.apply(context.authenticator().attempts());
         }
-        if (!scope.store().cluster().isLive(node)) {
+        if (!context.store().cluster().isLive(node)) {
             throw ControlApiException.notFound();
         }
-        String path = PercentEncoding.path("auth", "attempts", node.value()) + what;
+        String path = PercentEncoding.path("auth", "attempts", node.value()) + pathSuffix;
         return resources.cluster().forward(node, request.method(), path, new byte[0]);
     }
 

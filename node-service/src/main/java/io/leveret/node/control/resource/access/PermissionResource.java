@@ -28,176 +28,186 @@ public final class PermissionResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "permissions", request -> HandlerResponse.of(all(image())))
-                .add("GET", "permissions/{vhost}/{user}", this::one)
+        routes.add("GET", "permissions", request -> HandlerResponse.ok(listAll(image())))
+                .add("GET", "permissions/{vhost}/{user}", this::get)
                 .add("PUT", "permissions/{vhost}/{user}", this::put)
                 .add("DELETE", "permissions/{vhost}/{user}", this::delete)
-                .add("GET", "vhosts/{vhost}/permissions", this::ofVhost)
-                .add("GET", "users/{user}/permissions", this::ofUser)
-                .add("GET", "topic-permissions", request -> HandlerResponse.of(allTopics(image())))
-                .add("GET", "topic-permissions/{vhost}/{user}", this::topicsOf)
+                .add("GET", "vhosts/{vhost}/permissions", this::listInVhost)
+                .add("GET", "users/{user}/permissions", this::listForUser)
+                .add("GET", "topic-permissions", request -> HandlerResponse.ok(listAllTopics(image())))
+                .add("GET", "topic-permissions/{vhost}/{user}", this::getTopics)
                 .add("PUT", "topic-permissions/{vhost}/{user}", this::putTopic)
                 .add("DELETE", "topic-permissions/{vhost}/{user}", this::deleteTopics)
                 .add("DELETE", "topic-permissions/{vhost}/{user}/{exchange}", this::deleteTopic)
-                .add("GET", "vhosts/{vhost}/topic-permissions", this::topicsOfVhost)
-                .add("GET", "users/{user}/topic-permissions", this::topicsOfUser);
+                .add("GET", "vhosts/{vhost}/topic-permissions", this::listTopicsInVhost)
+                .add("GET", "users/{user}/topic-permissions", this::listTopicsForUser);
     }
 
     private DefinitionsImage image() {
         return resources.cluster().image().definitions();
     }
 
-    public static List<PermissionView> all(DefinitionsImage image) {
+    public static List<PermissionView> listAll(DefinitionsImage image) {
         return image.vhosts().keySet().stream()
                 .flatMap(vhost -> image.permissions(vhost).stream())
                 .map(PermissionResource::view)
                 .toList();
     }
 
-    public static List<TopicPermissionView> allTopics(DefinitionsImage image) {
+    public static List<TopicPermissionView> listAllTopics(DefinitionsImage image) {
         return image.vhosts().keySet().stream()
                 .flatMap(vhost -> image.topicPermissions(vhost).stream())
                 .map(PermissionResource::view)
                 .toList();
     }
 
-    private static PermissionView view(PermissionDefinition each) {
+    private static PermissionView view(PermissionDefinition permission) {
         return new PermissionView(
-                each.user().value(), each.vhost().value(), each.configure(), each.write(), each.read());
+                permission.user().value(),
+                permission.vhost().value(),
+                permission.configure(),
+                permission.write(),
+                permission.read());
     }
 
-    private static TopicPermissionView view(TopicPermissionDefinition each) {
+    private static TopicPermissionView view(TopicPermissionDefinition permission) {
         return new TopicPermissionView(
-                each.user().value(), each.vhost().value(), each.exchange(), each.write(), each.read());
+                permission.user().value(),
+                permission.vhost().value(),
+                permission.exchange(),
+                permission.write(),
+                permission.read());
     }
 
-    private HandlerResponse one(ControlRequest request) {
-        PermissionDefinition found = image().permission(UserResource.name(request.part("user")), request.vhost());
-        if (found == null) {
+    private HandlerResponse get(ControlRequest request) {
+        PermissionDefinition permission =
+                image().permission(UserResource.name(request.pathParam("user")), request.vhost());
+        if (permission == null) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.of(view(found));
+        return HandlerResponse.ok(view(permission));
     }
 
-    private HandlerResponse ofVhost(ControlRequest request) {
-        DefinitionsImage image = resources.imageWith(request.vhost()).definitions();
-        return HandlerResponse.of(image.permissions(request.vhost()).stream()
+    private HandlerResponse listInVhost(ControlRequest request) {
+        DefinitionsImage image = resources.requireVhost(request.vhost()).definitions();
+        return HandlerResponse.ok(image.permissions(request.vhost()).stream()
                 .map(PermissionResource::view)
                 .toList());
     }
 
-    private UserName knownUser(ControlRequest request, DefinitionsImage image) {
-        UserName user = UserResource.name(request.part("user"));
+    private UserName requireUser(ControlRequest request, DefinitionsImage image) {
+        UserName user = UserResource.name(request.pathParam("user"));
         if (image.user(user) == null) {
             throw ControlApiException.notFound();
         }
         return user;
     }
 
-    private HandlerResponse ofUser(ControlRequest request) {
+    private HandlerResponse listForUser(ControlRequest request) {
         DefinitionsImage image = image();
-        String user = knownUser(request, image).value();
-        return HandlerResponse.of(
-                all(image).stream().filter(each -> each.user().equals(user)).toList());
+        String user = requireUser(request, image).value();
+        return HandlerResponse.ok(listAll(image).stream()
+                .filter(permission -> permission.user().equals(user))
+                .toList());
     }
 
-    private void checkBoth(VhostName vhost, UserName user) {
+    private void requireVhostAndUser(VhostName vhost, UserName user) {
         DefinitionsImage image = image();
         if (image.vhost(vhost) == null || image.user(user) == null) {
             throw ControlApiException.badRequest("vhost_or_user_not_found");
         }
     }
 
-    private static String pattern(ControlRequest request, String member) {
-        return checked(member, request.required(member).asString(""), UnaryOperator.identity());
+    private static String pattern(ControlRequest request, String field) {
+        return validatePattern(field, request.requiredField(field).asString(""), UnaryOperator.identity());
     }
 
     /**
      * The pattern, if it is a regular expression that a node can match. Otherwise the request is refused.
      *
-     * @param member what the pattern is for: configure, write or read
-     * @param expanded replaces the variables in a pattern, to check the resulting expression
+     * @param field what the pattern is for: configure, write or read
+     * @param expander replaces the variables in a pattern, to check the resulting expression
      */
-    public static String checked(String member, String pattern, UnaryOperator<String> expanded) {
-        PolicyValidation.checkPattern(expanded.apply(pattern)).ifPresent(fault -> {
+    public static String validatePattern(String field, String pattern, UnaryOperator<String> expander) {
+        PolicyValidation.checkPattern(expander.apply(pattern)).ifPresent(error -> {
             throw ControlApiException.badRequest(
-                    fault.replace("pattern should be", member + " '" + pattern + "' should be a"));
+                    error.replace("pattern should be", field + " '" + pattern + "' should be a"));
         });
         return pattern;
     }
 
     private HandlerResponse put(ControlRequest request) {
-        UserName user = UserResource.name(request.part("user"));
+        UserName user = UserResource.name(request.pathParam("user"));
         PermissionDefinition permission = new PermissionDefinition(
                 user,
                 request.vhost(),
                 pattern(request, "configure"),
                 pattern(request, "write"),
                 pattern(request, "read"));
-        checkBoth(request.vhost(), user);
-        return resources.put(request, new DefinitionChange.PutPermission(permission));
+        requireVhostAndUser(request.vhost(), user);
+        return resources.submitAndRespond(request, new DefinitionChange.PutPermission(permission));
     }
 
     private HandlerResponse delete(ControlRequest request) {
-        UserName user = UserResource.name(request.part("user"));
+        UserName user = UserResource.name(request.pathParam("user"));
         if (image().permission(user, request.vhost()) == null) {
             throw ControlApiException.notFound();
         }
-        return resources.put(request, new DefinitionChange.DeletePermission(user, request.vhost()));
+        return resources.submitAndRespond(request, new DefinitionChange.DeletePermission(user, request.vhost()));
     }
 
-    private HandlerResponse topicsOf(ControlRequest request) {
-        List<TopicPermissionView> found = image().topicPermissions(request.vhost()).stream()
-                .filter(each -> each.user().value().equals(request.part("user")))
+    private HandlerResponse getTopics(ControlRequest request) {
+        List<TopicPermissionView> permissions = image().topicPermissions(request.vhost()).stream()
+                .filter(permission -> permission.user().value().equals(request.pathParam("user")))
                 .map(PermissionResource::view)
                 .toList();
-        if (found.isEmpty()) {
+        if (permissions.isEmpty()) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.of(found);
+        return HandlerResponse.ok(permissions);
     }
 
-    private HandlerResponse topicsOfVhost(ControlRequest request) {
-        DefinitionsImage image = resources.imageWith(request.vhost()).definitions();
-        return HandlerResponse.of(image.topicPermissions(request.vhost()).stream()
+    private HandlerResponse listTopicsInVhost(ControlRequest request) {
+        DefinitionsImage image = resources.requireVhost(request.vhost()).definitions();
+        return HandlerResponse.ok(image.topicPermissions(request.vhost()).stream()
                 .map(PermissionResource::view)
                 .toList());
     }
 
-    private HandlerResponse topicsOfUser(ControlRequest request) {
+    private HandlerResponse listTopicsForUser(ControlRequest request) {
         DefinitionsImage image = image();
-        String user = knownUser(request, image).value();
-        return HandlerResponse.of(allTopics(image).stream()
-                .filter(each -> each.user().equals(user))
+        String user = requireUser(request, image).value();
+        return HandlerResponse.ok(listAllTopics(image).stream()
+                .filter(permission -> permission.user().equals(user))
                 .toList());
     }
 
     private HandlerResponse putTopic(ControlRequest request) {
-        UserName user = UserResource.name(request.part("user"));
-        UnaryOperator<String> expanded = pattern -> TopicPattern.expand(pattern, user, request.vhost());
+        UserName user = UserResource.name(request.pathParam("user"));
+        UnaryOperator<String> expander = pattern -> TopicPattern.expand(pattern, user, request.vhost());
         TopicPermissionDefinition permission = new TopicPermissionDefinition(
                 user,
                 request.vhost(),
                 ShortString.checked(
-                        "exchange name", request.required("exchange").asString("")),
-                checked("write", request.required("write").asString(""), expanded),
-                checked("read", request.required("read").asString(""), expanded));
-        checkBoth(request.vhost(), user);
-        return resources.put(request, new DefinitionChange.PutTopicPermission(permission));
+                        "exchange name", request.requiredField("exchange").asString("")),
+                validatePattern("write", request.requiredField("write").asString(""), expander),
+                validatePattern("read", request.requiredField("read").asString(""), expander));
+        requireVhostAndUser(request.vhost(), user);
+        return resources.submitAndRespond(request, new DefinitionChange.PutTopicPermission(permission));
     }
 
     private HandlerResponse deleteTopics(ControlRequest request) {
-        topicsOf(request);
-        return resources.put(
+        getTopics(request);
+        return resources.submitAndRespond(
                 request,
                 new DefinitionChange.DeleteTopicPermission(
-                        UserResource.name(request.part("user")), request.vhost(), null));
+                        UserResource.name(request.pathParam("user")), request.vhost(), null));
     }
 
     private HandlerResponse deleteTopic(ControlRequest request) {
-        return resources.put(
+        return resources.submitAndRespond(
                 request,
                 new DefinitionChange.DeleteTopicPermission(
-                        UserResource.name(request.part("user")), request.vhost(), request.part("exchange")));
+                        UserResource.name(request.pathParam("user")), request.vhost(), request.pathParam("exchange")));
     }
 }

@@ -33,10 +33,10 @@ public final class UserResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "users", this::all)
-                .add("GET", "users/without-permissions", this::withoutPermissions)
+        routes.add("GET", "users", this::listAll)
+                .add("GET", "users/without-permissions", this::listWithoutPermissions)
                 .add("POST", "users/bulk-delete", this::bulkDelete)
-                .add("GET", "users/{user}", this::one)
+                .add("GET", "users/{user}", this::get)
                 .add("PUT", "users/{user}", this::put)
                 .add("DELETE", "users/{user}", this::delete)
                 .add("GET", "user-limits", this::allLimits)
@@ -45,9 +45,9 @@ public final class UserResource {
                 .add("DELETE", "user-limits/{user}/{limit}", this::deleteLimit);
     }
 
-    static UserName name(String part) {
+    static UserName name(String name) {
         try {
-            return new UserName(part);
+            return new UserName(name);
         } catch (IllegalArgumentException e) {
             throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
         }
@@ -62,28 +62,28 @@ public final class UserResource {
                 limits(image, user.name()));
     }
 
-    private HandlerResponse all(ControlRequest request) {
+    private HandlerResponse listAll(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        return HandlerResponse.of(
+        return HandlerResponse.ok(
                 image.users().values().stream().map(user -> view(user, image)).toList());
     }
 
-    private HandlerResponse withoutPermissions(ControlRequest request) {
+    private HandlerResponse listWithoutPermissions(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        return HandlerResponse.of(image.users().values().stream()
+        return HandlerResponse.ok(image.users().values().stream()
                 .filter(user -> image.vhosts().keySet().stream()
                         .noneMatch(vhost -> image.permission(user.name(), vhost) != null))
                 .map(user -> view(user, image))
                 .toList());
     }
 
-    private HandlerResponse one(ControlRequest request) {
+    private HandlerResponse get(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        UserDefinition user = image.user(name(request.part("user")));
+        UserDefinition user = image.user(name(request.pathParam("user")));
         if (user == null) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.of(view(user, image));
+        return HandlerResponse.ok(view(user, image));
     }
 
     private HandlerResponse put(ControlRequest request) {
@@ -92,22 +92,26 @@ public final class UserResource {
             throw ControlApiException.badRequest("tags_not_present");
         }
         String algorithm = body.path("hashing_algorithm").asString(PasswordHash.SHA_256);
-        UserDefinition user = definition(
-                name(request.part("user")), body, algorithm, resources.scope().randomness());
-        return resources.put(request, new DefinitionChange.PutUser(user));
+        UserDefinition user = parseDefinition(
+                name(request.pathParam("user")),
+                body,
+                algorithm,
+                resources.context().randomness());
+        return resources.submitAndRespond(request, new DefinitionChange.PutUser(user));
     }
 
-    /** A user from a request or a definitions file. @param hashedWith the algorithm, if the body has a hash */
-    public static UserDefinition definition(UserName name, JsonNode body, String hashedWith, Randomness randomness) {
+    /** A user from a request or a definitions file. @param hashingAlgorithm the algorithm, if the body has a hash */
+    public static UserDefinition parseDefinition(
+            UserName name, JsonNode body, String hashingAlgorithm, Randomness randomness) {
         boolean hasHash = body.path("password_hash").isString();
         boolean hasPassword = body.path("password").isString();
         if (hasHash && hasPassword) {
             throw ControlApiException.badRequest("both_password_and_password_hash_are_provided");
         }
-        String algorithm = hashedWith;
+        String algorithm = hashingAlgorithm;
         String hash = "";
         if (hasHash) {
-            hash = checkedHash(body.path("password_hash").stringValue());
+            hash = validateHash(body.path("password_hash").stringValue());
             if (!PasswordHash.isKnownAlgorithm(algorithm)) {
                 throw ControlApiException.badRequest("unknown hashing algorithm " + algorithm);
             }
@@ -120,10 +124,10 @@ public final class UserResource {
                 hash = PasswordHash.of(password, salt);
             }
         }
-        return new UserDefinition(name, hash, algorithm, VhostResource.tags(body.path("tags")));
+        return new UserDefinition(name, hash, algorithm, VhostResource.parseTags(body.path("tags")));
     }
 
-    private static String checkedHash(String hash) {
+    private static String validateHash(String hash) {
         try {
             Base64.getDecoder().decode(hash);
             return hash;
@@ -133,29 +137,29 @@ public final class UserResource {
     }
 
     private HandlerResponse delete(ControlRequest request) {
-        return resources.put(request, new DefinitionChange.DeleteUser(name(request.part("user"))));
+        return resources.submitAndRespond(request, new DefinitionChange.DeleteUser(name(request.pathParam("user"))));
     }
 
     private HandlerResponse bulkDelete(ControlRequest request) {
         List<UserName> names = new ArrayList<>();
-        request.required("users").forEach(user -> names.add(name(user.asString(""))));
+        request.requiredField("users").forEach(user -> names.add(name(user.asString(""))));
         DefinitionsImage image = resources.cluster().image().definitions();
-        for (UserName each : names) {
-            if (image.user(each) == null) {
-                throw ControlApiException.badRequest(List.of("no_such_user", each.value()));
+        for (UserName user : names) {
+            if (image.user(user) == null) {
+                throw ControlApiException.badRequest(List.of("no_such_user", user.value()));
             }
         }
-        names.forEach(each -> resources.change(request, new DefinitionChange.DeleteUser(each)));
-        return HandlerResponse.done();
+        names.forEach(user -> resources.submit(request, new DefinitionChange.DeleteUser(user)));
+        return HandlerResponse.noContent();
     }
 
     private static Map<String, Integer> limits(DefinitionsImage image, UserName user) {
-        return Limits.shown(image.userLimits(user));
+        return Limits.toView(image.userLimits(user));
     }
 
     private HandlerResponse allLimits(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        return HandlerResponse.of(image.userLimits().keySet().stream()
+        return HandlerResponse.ok(image.userLimits().keySet().stream()
                 .map(user -> new UserLimitsView(user.value(), limits(image, user)))
                 .filter(view -> !view.value().isEmpty())
                 .toList());
@@ -163,34 +167,37 @@ public final class UserResource {
 
     private HandlerResponse limitsOfUser(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        UserName user = name(request.part("user"));
+        UserName user = name(request.pathParam("user"));
         if (image.user(user) == null) {
             throw ControlApiException.notFound();
         }
         Map<String, Integer> limits = limits(image, user);
-        return HandlerResponse.of(limits.isEmpty() ? List.of() : List.of(new UserLimitsView(user.value(), limits)));
+        return HandlerResponse.ok(limits.isEmpty() ? List.of() : List.of(new UserLimitsView(user.value(), limits)));
     }
 
     private HandlerResponse putLimit(ControlRequest request) {
-        JsonNode value = request.required("value");
-        UserName user = name(request.part("user"));
-        if (!Limits.OF_USERS.contains(request.part("limit"))) {
+        JsonNode value = request.requiredField("value");
+        UserName user = name(request.pathParam("user"));
+        if (!Limits.USER_LIMIT_NAMES.contains(request.pathParam("limit"))) {
             throw ControlApiException.badRequest(
-                    "Unrecognised terms [{<<\"" + request.part("limit") + "\">>," + value + "}] in user-limits");
+                    "Unrecognised terms [{<<\"" + request.pathParam("limit") + "\">>," + value + "}] in user-limits");
         }
         if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-            throw ControlApiException.badRequest(request.part("limit") + " should be a number, actually was " + value);
+            throw ControlApiException.badRequest(
+                    request.pathParam("limit") + " should be a number, actually was " + value);
         }
         if (resources.cluster().image().definitions().user(user) == null) {
             throw ControlApiException.badRequest(List.of("no_such_user", user.value()));
         }
-        resources.change(request, new DefinitionChange.SetUserLimit(user, request.part("limit"), value.longValue()));
-        return HandlerResponse.done();
+        resources.submit(
+                request, new DefinitionChange.SetUserLimit(user, request.pathParam("limit"), value.longValue()));
+        return HandlerResponse.noContent();
     }
 
     private HandlerResponse deleteLimit(ControlRequest request) {
-        resources.change(
-                request, new DefinitionChange.SetUserLimit(name(request.part("user")), request.part("limit"), null));
-        return HandlerResponse.done();
+        resources.submit(
+                request,
+                new DefinitionChange.SetUserLimit(name(request.pathParam("user")), request.pathParam("limit"), null));
+        return HandlerResponse.noContent();
     }
 }

@@ -20,24 +20,26 @@ public final class BridgeResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "bridges", request -> HandlerResponse.of(all()))
+        routes.add("GET", "bridges", request -> HandlerResponse.ok(clusterSummaries()))
                 .add(
                         "GET",
                         "node/bridges",
                         request ->
-                                HandlerResponse.of(resources.scope().bridges().summaries()));
+                                HandlerResponse.ok(resources.context().bridges().summaries()));
     }
 
-    private Collection<BridgeSummary> all() {
-        BridgeManager bridges = resources.scope().bridges();
+    private Collection<BridgeSummary> clusterSummaries() {
+        BridgeManager bridges = resources.context().bridges();
         // The overview asks, which a silent node should not delay in a cluster without bridges.
-        List<BridgeSummary> all = new ArrayList<>(
-                bridges.areAnyPlanned()
-                        ? resources.cluster().ofAllNodes(bridges.summaries(), "/node/bridges", BridgeSummary.class)
+        List<BridgeSummary> summaries = new ArrayList<>(
+                bridges.hasPlannedBridges()
+                        ? resources
+                                .cluster()
+                                .collectFromAllNodes(bridges.summaries(), "/node/bridges", BridgeSummary.class)
                         : bridges.summaries());
-        bridges.unplanned().forEach(kind -> all.add(new BridgeSummary(kind.word(), 1, 1, 0)));
+        bridges.unplannedKinds().forEach(kind -> summaries.add(new BridgeSummary(kind.lowerCaseName(), 1, 1, 0)));
         Map<String, BridgeSummary> byKind = new LinkedHashMap<>();
-        all.forEach(each -> byKind.merge(each.kind(), each, BridgeSummary::plus));
+        summaries.forEach(summary -> byKind.merge(summary.kind(), summary, BridgeSummary::plus));
         return byKind.values();
     }
 }

@@ -33,53 +33,53 @@ public final class FederationResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "federation-links", request -> HandlerResponse.of(all(vhost -> true)))
-                .add("GET", "federation-links/{vhost}", this::ofVhost)
-                .add("GET", "node/federation-links", request -> HandlerResponse.of(here()))
+        routes.add("GET", "federation-links", request -> HandlerResponse.ok(listLinks(vhost -> true)))
+                .add("GET", "federation-links/{vhost}", this::listInVhost)
+                .add("GET", "node/federation-links", request -> HandlerResponse.ok(localLinks()))
                 .add("POST", "federation-links/{vhost}/{link}/restart", this::restart);
     }
 
     private BridgeManager bridges() {
-        return resources.scope().bridges();
+        return resources.context().bridges();
     }
 
-    private HandlerResponse ofVhost(ControlRequest request) {
+    private HandlerResponse listInVhost(ControlRequest request) {
         VhostName vhost = request.vhost();
-        resources.imageWith(vhost);
-        return HandlerResponse.of(all(vhost::equals));
+        resources.requireVhost(vhost);
+        return HandlerResponse.ok(listLinks(vhost::equals));
     }
 
-    private List<FederationLinkView> here() {
-        String self = resources.scope().store().localNode().value();
+    private List<FederationLinkView> localLinks() {
+        String self = resources.context().store().localNode().value();
         List<FederationLinkView> links = new ArrayList<>();
-        for (BridgeManager.RunningBridge each : bridges().here()) {
-            if (each.plan() instanceof FederationLink link) {
-                links.add(FederationReport.view(each.task(), link, self, each.progress()));
+        for (BridgeManager.RunningBridge bridge : bridges().localBridges()) {
+            if (bridge.plan() instanceof FederationLink link) {
+                links.add(FederationReport.view(bridge.task(), link, self, bridge.progress()));
             }
         }
         return links;
     }
 
     /** The links that nodes run, and those that no node runs or whose node does not answer. */
-    private List<FederationLinkView> all(Predicate<VhostName> which) {
+    private List<FederationLinkView> listLinks(Predicate<VhostName> vhostFilter) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         Plans plans = Plans.of(image, List.of(federation));
         List<FederationLinkView> links = new ArrayList<>();
         plans.failures().stream()
                 .map(FederationReport::view)
-                .filter(each -> each.vhost().isEmpty() || which.test(new VhostName(each.vhost())))
+                .filter(link -> link.vhost().isEmpty() || vhostFilter.test(new VhostName(link.vhost())))
                 .forEach(links::add);
         if (plans.byTask().isEmpty()) {
             return links;
         }
         List<FederationLinkView> running =
-                cluster.ofAllNodes(here(), "/node/federation-links", FederationLinkView.class);
+                cluster.collectFromAllNodes(localLinks(), "/node/federation-links", FederationLinkView.class);
         Map<String, FederationLinkView> byId = running.stream()
-                .collect(Collectors.toMap(FederationLinkView::id, each -> each, (first, second) -> first));
+                .collect(Collectors.toMap(FederationLinkView::id, link -> link, (first, second) -> first));
         plans.byTask().forEach((task, plan) -> {
             FederationLink link = (FederationLink) plan;
-            if (which.test(link.vhost())) {
+            if (vhostFilter.test(link.vhost())) {
                 FederationLinkView view = byId.get(FederationReport.id(task));
                 links.add(view == null ? FederationReport.view(task, link, null, null) : view);
             }
@@ -89,13 +89,13 @@ public final class FederationResource {
 
     private HandlerResponse restart(ControlRequest request) {
         VhostName vhost = request.vhost();
-        String id = request.part("link");
-        FederationLinkView link = all(vhost::equals).stream()
+        String id = request.pathParam("link");
+        FederationLinkView link = listLinks(vhost::equals).stream()
                 .filter(each -> each.id().equals(id) && each.node() != null)
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound);
         NodeName owner = new NodeName(String.valueOf(link.node()));
-        if (!owner.equals(resources.scope().store().localNode())) {
+        if (!owner.equals(resources.context().store().localNode())) {
             return resources
                     .cluster()
                     .forward(
@@ -104,10 +104,10 @@ public final class FederationResource {
                             PercentEncoding.path("federation-links", vhost.value(), id, "restart"),
                             new byte[0]);
         }
-        for (BridgeManager.RunningBridge each : bridges().here()) {
-            if (FederationReport.id(each.task()).equals(id)
-                    && Await.result(bridges().restart(each.task()))) {
-                return HandlerResponse.done();
+        for (BridgeManager.RunningBridge bridge : bridges().localBridges()) {
+            if (FederationReport.id(bridge.task()).equals(id)
+                    && Await.result(bridges().restart(bridge.task()))) {
+                return HandlerResponse.noContent();
             }
         }
         throw ControlApiException.notFound();

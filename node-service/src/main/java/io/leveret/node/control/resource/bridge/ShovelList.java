@@ -37,75 +37,79 @@ public final class ShovelList {
 
         @Override
         public int compareTo(Key other) {
-            int byVhost = vhost.compareTo(other.vhost);
-            return byVhost == 0 ? name.compareTo(other.name) : byVhost;
+            int vhostOrder = vhost.compareTo(other.vhost);
+            return vhostOrder == 0 ? name.compareTo(other.name) : vhostOrder;
         }
     }
 
     /** The shovels that this node runs, and its static ones. */
-    List<ShovelView> here() {
-        ControlContext scope = resources.scope();
-        String self = scope.store().localNode().value();
-        List<ShovelView> running = scope.bridges().here().stream()
-                .filter(each -> each.plan() instanceof ShovelDefinition)
-                .map(each ->
-                        new ShovelReport((ShovelDefinition) each.plan(), each.progress()).view(self, each.atMillis()))
+    List<ShovelView> localShovels() {
+        ControlContext context = resources.context();
+        String self = context.store().localNode().value();
+        List<ShovelView> running = context.bridges().localBridges().stream()
+                .filter(bridge -> bridge.plan() instanceof ShovelDefinition)
+                .map(bridge -> new ShovelReport((ShovelDefinition) bridge.plan(), bridge.progress())
+                        .view(self, bridge.atMillis()))
                 .toList();
         // A static shovel that runs here is in the list twice. The first entry counts.
         return Stream.concat(
-                        running.stream(), scope.staticShovels().stream().map(each -> ShovelReport.idle(each, self)))
+                        running.stream(),
+                        context.staticShovels().stream().map(shovel -> ShovelReport.idleView(shovel, self)))
                 .toList();
     }
 
     /** The shovels of some vhosts: those that run, and those that no node runs or whose node does not answer. */
-    List<ShovelView> all(Predicate<VhostName> which) {
+    List<ShovelView> list(Predicate<VhostName> vhostFilter) {
         ClusterImage image = resources.cluster().image();
-        Map<Key, ShovelView> dynamic = new HashMap<>();
-        Map<Key, ShovelView> fixed = new TreeMap<>();
-        for (ShovelView each : resources.cluster().ofAllNodes(here(), "/node/shovels", ShovelView.class)) {
-            (each.definedIn() == null ? dynamic : fixed)
-                    .merge(Key.of(each), each, (first, second) -> first.node() == null ? second : first);
+        Map<Key, ShovelView> dynamicShovels = new HashMap<>();
+        Map<Key, ShovelView> staticShovels = new TreeMap<>();
+        for (ShovelView shovel :
+                resources.cluster().collectFromAllNodes(localShovels(), "/node/shovels", ShovelView.class)) {
+            (shovel.definedIn() == null ? dynamicShovels : staticShovels)
+                    .merge(Key.of(shovel), shovel, (first, second) -> first.node() == null ? second : first);
         }
         List<ShovelView> shovels = new ArrayList<>();
         image.definitions().vhosts().keySet().stream()
-                .filter(which)
+                .filter(vhostFilter)
                 .flatMap(vhost -> image.definitions().parameters(vhost).stream())
-                .filter(each -> each.component().equals(ShovelReader.COMPONENT))
-                .forEach(each -> {
-                    ShovelView view = dynamic.get(new Key(each.vhost().value(), each.name()));
-                    shovels.add(view == null ? idle(each, image.definitions()) : view);
+                .filter(parameter -> parameter.component().equals(ShovelReader.COMPONENT))
+                .forEach(parameter -> {
+                    ShovelView view =
+                            dynamicShovels.get(new Key(parameter.vhost().value(), parameter.name()));
+                    shovels.add(view == null ? idleView(parameter, image.definitions()) : view);
                 });
-        fixed.values().stream()
-                .filter(each -> which.test(new VhostName(each.vhost())))
+        staticShovels.values().stream()
+                .filter(shovel -> vhostFilter.test(new VhostName(shovel.vhost())))
                 .forEach(shovels::add);
-        List<ShovelView> links = new StandbyList(resources).asShovels(which);
-        shovels.removeIf(each -> links.stream().anyMatch(link -> Key.of(link).equals(Key.of(each))));
+        List<ShovelView> links = new StandbyList(resources).asShovels(vhostFilter);
+        shovels.removeIf(shovel -> links.stream().anyMatch(link -> Key.of(link).equals(Key.of(shovel))));
         shovels.addAll(links);
         return shovels;
     }
 
-    private static ShovelView idle(ParameterDefinition parameter, DefinitionsImage image) {
+    private static ShovelView idleView(ParameterDefinition parameter, DefinitionsImage image) {
         if (image.role(parameter.vhost()) != VhostReplicationState.Role.ACTIVE) {
-            return ShovelReport.resting(parameter);
+            return ShovelReport.passiveView(parameter);
         }
         boolean isPaused =
                 parameter.value() instanceof Map<?, ?> value && Boolean.TRUE.equals(value.get(ShovelReader.PAUSED));
-        return ShovelReport.idle(parameter, isPaused);
+        return ShovelReport.idleView(parameter, isPaused);
     }
 
     /** Refuses to change a shovel that the configuration of a node defines. */
     public void refuseIfStatic(VhostName vhost, String name) {
         ClusterImage image = resources.cluster().image();
-        boolean isHere = resources.scope().staticShovels().stream()
-                .anyMatch(each -> each.vhost().equals(vhost) && each.name().equals(name));
-        if (isHere || image.tasks().containsKey(StaticShovelPlanner.task(vhost, name))) {
+        boolean isDefinedLocally = resources.context().staticShovels().stream()
+                .anyMatch(
+                        shovel -> shovel.vhost().equals(vhost) && shovel.name().equals(name));
+        if (isDefinedLocally || image.tasks().containsKey(StaticShovelPlanner.taskName(vhost, name))) {
             @Nullable
-            String place = all(vhost::equals).stream()
-                    .filter(each -> each.name().equals(name) && each.definedIn() != null)
+            String location = list(vhost::equals).stream()
+                    .filter(shovel -> shovel.name().equals(name) && shovel.definedIn() != null)
                     .map(ShovelView::definedIn)
                     .findFirst()
                     .orElse("the file that LEVERET_SHOVELS names");
-            throw ControlApiException.badRequest("The shovel '" + name + "' is static. It is defined in " + place
+            throw ControlApiException.badRequest("The shovel '" + name + "' is static. It is defined in " + location
                     + ". Change it there on every node, and restart the nodes one after the other.");
         }
     }

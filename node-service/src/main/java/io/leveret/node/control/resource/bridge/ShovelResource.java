@@ -24,32 +24,32 @@ public final class ShovelResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "shovels", request -> HandlerResponse.of(shovels.all(vhost -> true)))
-                .add("GET", "shovels/{vhost}", this::ofVhost)
-                .add("GET", "node/shovels", request -> HandlerResponse.of(shovels.here()))
+        routes.add("GET", "shovels", request -> HandlerResponse.ok(shovels.list(vhost -> true)))
+                .add("GET", "shovels/{vhost}", this::listInVhost)
+                .add("GET", "node/shovels", request -> HandlerResponse.ok(shovels.localShovels()))
                 .add("POST", "shovels/{vhost}/{shovel}/restart", this::restart);
     }
 
     private BridgeManager bridges() {
-        return resources.scope().bridges();
+        return resources.context().bridges();
     }
 
-    private HandlerResponse ofVhost(ControlRequest request) {
+    private HandlerResponse listInVhost(ControlRequest request) {
         VhostName vhost = request.vhost();
-        resources.imageWith(vhost);
-        return HandlerResponse.of(shovels.all(vhost::equals));
+        resources.requireVhost(vhost);
+        return HandlerResponse.ok(shovels.list(vhost::equals));
     }
 
     private HandlerResponse restart(ControlRequest request) {
         VhostName vhost = request.vhost();
-        String name = request.part("shovel");
-        String dynamic = ShovelPlanner.task(vhost, name);
-        String task = bridges().owner(dynamic) == null ? StaticShovelPlanner.task(vhost, name) : dynamic;
+        String name = request.pathParam("shovel");
+        String dynamicTask = ShovelPlanner.taskName(vhost, name);
+        String task = bridges().owner(dynamicTask) == null ? StaticShovelPlanner.taskName(vhost, name) : dynamicTask;
         NodeName owner = bridges().owner(task);
         if (owner == null) {
             throw ControlApiException.notFound();
         }
-        if (!owner.equals(resources.scope().store().localNode())) {
+        if (!owner.equals(resources.context().store().localNode())) {
             return resources
                     .cluster()
                     .forward(
@@ -61,6 +61,6 @@ public final class ShovelResource {
         if (!Await.result(bridges().restart(task))) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 }

@@ -34,32 +34,33 @@ public final class StandbyChecksResource {
         routes.add(
                         "GET",
                         "node/standby/sightings",
-                        request -> HandlerResponse.of(resources.scope().pairs().sightings()))
+                        request -> HandlerResponse.ok(
+                                resources.context().pairManager().remoteStatuses()))
                 .add("POST", "standby/{vhost}/verify", this::verify)
-                .add("POST", "standby/{vhost}/forget", this::forget);
+                .add("POST", "standby/{vhost}/forget", this::forgetPair);
     }
 
     private HandlerResponse verify(ControlRequest request) {
-        resources.rightsInCluster(request).administer("replication");
+        resources.clusterPermissions(request).checkAdministrator("replication");
         VhostName vhost = request.vhost();
-        String queue = text(request, "queue");
-        String cursor = text(request, "cursor");
+        String queue = optionalString(request, "queue");
+        String cursor = optionalString(request, "cursor");
         if (queue != null && (queue.isEmpty() || !ShortString.fits(queue))) {
             throw ControlApiException.badRequest("queue must have 1 to 255 bytes");
         }
-        ClusterImage image = resources.imageWith(vhost);
+        ClusterImage image = resources.requireVhost(vhost);
         NodeName owner = ReplicationLinks.owner(image, vhost);
         if (image.definitions().role(vhost) != VhostReplicationState.Role.PASSIVE || owner == null) {
             throw ControlApiException.badRequest(
                     "vhost '" + vhost + "' is not passive here. Run 'standby verify' on the passive cluster");
         }
-        resources.require(Feature.STANDBY_VERIFY);
+        resources.requireFeature(Feature.STANDBY_VERIFY);
         return new RequestForwarder(resources.cluster())
-                .at(owner, request, PercentEncoding.path("standby", vhost.value(), "verify"), () -> {
+                .handleOrForward(owner, request, PercentEncoding.path("standby", vhost.value(), "verify"), () -> {
                     try {
-                        return HandlerResponse.of(resources
-                                .writable()
-                                .pairs()
+                        return HandlerResponse.ok(resources
+                                .requireWritable()
+                                .pairManager()
                                 .verify(vhost, queue, cursor, StandbyChecksResource::pause));
                     } catch (LinkException e) {
                         throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
@@ -67,7 +68,7 @@ public final class StandbyChecksResource {
                 });
     }
 
-    private static @Nullable String text(ControlRequest request, String field) {
+    private static @Nullable String optionalString(ControlRequest request, String field) {
         JsonNode value = request.json().path(field);
         if (value.isMissingNode() || value.isNull()) {
             return null;
@@ -79,22 +80,27 @@ public final class StandbyChecksResource {
 
     private static void pause() {
         try {
-            Pause.millis(PAUSE_MILLIS);
+            Pause.sleepMillis(PAUSE_MILLIS);
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             throw ControlApiException.unavailable("this node is stopping");
         }
     }
 
-    private HandlerResponse forget(ControlRequest request) {
-        resources.rightsInCluster(request).administer("replication");
+    private HandlerResponse forgetPair(ControlRequest request) {
+        resources.clusterPermissions(request).checkAdministrator("replication");
         VhostName vhost = request.vhost();
-        if (!resources.imageWith(vhost).definitions().internal().replications().containsKey(vhost)) {
+        if (!resources
+                .requireVhost(vhost)
+                .definitions()
+                .internal()
+                .replications()
+                .containsKey(vhost)) {
             throw ControlApiException.badRequest("vhost '" + vhost + "' has never been replicated");
         }
         try {
-            resources.writable().pairs().forget(vhost);
-            return HandlerResponse.done();
+            resources.requireWritable().pairManager().removeRemoteUris(vhost);
+            return HandlerResponse.noContent();
         } catch (LinkException e) {
             throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
         }

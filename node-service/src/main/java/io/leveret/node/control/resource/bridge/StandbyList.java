@@ -20,68 +20,73 @@ record StandbyList(ResourceContext resources) {
     /** The messages that the link of a vhost has set aside on one node. */
     record SetAsideCount(String vhost, long messages) {}
 
-    List<SetAsideCount> setAsideHere() {
-        return resources.scope().links().setAsideHere().entrySet().stream()
-                .map(each -> new SetAsideCount(each.getKey(), each.getValue()))
+    List<SetAsideCount> localSetAsideCounts() {
+        return resources.context().links().localSetAsideCounts().entrySet().stream()
+                .map(entry -> new SetAsideCount(entry.getKey(), entry.getValue()))
                 .toList();
     }
 
-    List<StandbyView> all(Predicate<VhostName> which) {
+    List<StandbyView> list(Predicate<VhostName> vhostFilter) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        List<VhostName> vhosts =
-                image.internal().replications().keySet().stream().filter(which).toList();
-        ReplicationLinks links = resources.scope().links();
-        List<StandbyView> reported =
-                vhosts.stream().anyMatch(each -> image.role(each) == VhostReplicationState.Role.PASSIVE)
-                        ? resources.cluster().ofAllNodes(links.here(), "/node/standby", StandbyView.class)
-                        : List.of();
+        List<VhostName> vhosts = image.internal().replications().keySet().stream()
+                .filter(vhostFilter)
+                .toList();
+        ReplicationLinks links = resources.context().links();
+        List<StandbyView> reported = vhosts.stream()
+                        .anyMatch(vhost -> image.role(vhost) == VhostReplicationState.Role.PASSIVE)
+                ? resources.cluster().collectFromAllNodes(links.localStatus(), "/node/standby", StandbyView.class)
+                : List.of();
         Map<String, Long> setAside = vhosts.isEmpty()
                 ? Map.of()
                 : resources
                         .cluster()
-                        .ofAllNodes(setAsideHere(), "/node/standby-set-aside", SetAsideCount.class)
+                        .collectFromAllNodes(localSetAsideCounts(), "/node/standby-set-aside", SetAsideCount.class)
                         .stream()
                         .collect(Collectors.toMap(SetAsideCount::vhost, SetAsideCount::messages, Long::sum));
         return vhosts.stream()
                 .map(vhost -> reported.stream()
-                        .filter(each -> each.vhost().equals(vhost.value())
+                        .filter(standby -> standby.vhost().equals(vhost.value())
                                 && image.role(vhost) == VhostReplicationState.Role.PASSIVE)
                         .findFirst()
-                        .orElseGet(() -> links.stored(vhost, image.replication(vhost))))
-                .map(each -> each.withSetAside(setAside.getOrDefault(each.vhost(), 0L)))
-                .map(each -> withUnverifiedTls(each, image.replication(new VhostName(each.vhost()))))
+                        .orElseGet(() -> links.storedStatus(vhost, image.replication(vhost))))
+                .map(standby -> standby.withSetAside(setAside.getOrDefault(standby.vhost(), 0L)))
+                .map(standby -> withUnverifiedTls(standby, image.replication(new VhostName(standby.vhost()))))
                 .toList();
     }
 
     private static StandbyView withUnverifiedTls(StandbyView view, VhostReplicationState stored) {
-        return BrokerAddress.unverified(stored.source().stream().map(uri -> new BrokerAddress(uri, false, null)))
+        return BrokerAddress.unverifiedTlsWarning(
+                        stored.source().stream().map(uri -> new BrokerAddress(uri, false, null)))
                 .map(view::withNotice)
                 .orElse(view);
     }
 
     /** The same, with the followers of the vhosts that are not passive. */
-    List<StandbyView> withFollowers(Predicate<VhostName> which) {
-        List<StandbyView> vhosts = all(which);
-        if (vhosts.stream().allMatch(each -> each.link() != null)) {
+    List<StandbyView> listWithFollowers(Predicate<VhostName> vhostFilter) {
+        List<StandbyView> vhosts = list(vhostFilter);
+        if (vhosts.stream().allMatch(standby -> standby.link() != null)) {
             return vhosts;
         }
-        List<RemoteClusterStatus> heard = resources
+        List<RemoteClusterStatus> remoteStatuses = resources
                 .cluster()
-                .ofAllNodes(
-                        resources.scope().pairs().sightings(), "/node/standby/sightings", RemoteClusterStatus.class);
+                .collectFromAllNodes(
+                        resources.context().pairManager().remoteStatuses(),
+                        "/node/standby/sightings",
+                        RemoteClusterStatus.class);
         return vhosts.stream()
-                .map(each -> each.link() == null ? RemoteClusterStatus.addedTo(each, heard) : each)
+                .map(standby ->
+                        standby.link() == null ? RemoteClusterStatus.addToView(standby, remoteStatuses) : standby)
                 .toList();
     }
 
     /** The links as shovels, which they were in release 0.3.0. Scripts read their lag there. */
-    List<ShovelView> asShovels(Predicate<VhostName> which) {
-        return all(which).stream()
-                .flatMap(each -> Stream.ofNullable(each.link()).map(link -> shovel(each, link)))
+    List<ShovelView> asShovels(Predicate<VhostName> vhostFilter) {
+        return list(vhostFilter).stream()
+                .flatMap(standby -> Stream.ofNullable(standby.link()).map(link -> toShovelView(standby, link)))
                 .toList();
     }
 
-    private static ShovelView shovel(StandbyView vhost, StandbyView.Link link) {
+    private static ShovelView toShovelView(StandbyView vhost, StandbyView.Link link) {
         Long lag = link.lagMillis();
         return new ShovelView(
                 link.node(),

@@ -24,104 +24,106 @@ import tools.jackson.databind.JsonNode;
 /** The roles of vhosts in a pair of an active and a passive cluster: see docs/operating/active-passive.md. */
 public final class StandbyResource {
     private final ResourceContext resources;
-    private final StandbyList list;
+    private final StandbyList standbyList;
 
     public StandbyResource(ResourceContext resources) {
         this.resources = resources;
-        this.list = new StandbyList(resources);
+        this.standbyList = new StandbyList(resources);
     }
 
     public void addTo(Routes routes) {
         routes.add(
                         "GET",
                         "standby",
-                        request -> HandlerResponse.of(list.withFollowers(vhost -> true).stream()
+                        request -> HandlerResponse.ok(standbyList.listWithFollowers(vhost -> true).stream()
                                 .map(StandbyView::withoutQueues)
                                 .toList()))
-                .add("GET", "standby/{vhost}", request -> HandlerResponse.of(one(request.vhost())))
+                .add("GET", "standby/{vhost}", request -> HandlerResponse.ok(requireStatus(request.vhost())))
                 .add(
                         "GET",
                         "node/standby",
-                        request -> HandlerResponse.of(resources.scope().links().here()))
-                .add("GET", "node/standby-set-aside", request -> HandlerResponse.of(list.setAsideHere()))
+                        request ->
+                                HandlerResponse.ok(resources.context().links().localStatus()))
+                .add("GET", "node/standby-set-aside", request -> HandlerResponse.ok(standbyList.localSetAsideCounts()))
                 .add("PUT", "standby/{vhost}", this::follow)
                 .add("POST", "standby/{vhost}/promote", this::promote)
                 .add("POST", "standby/{vhost}/switchover", this::switchOver);
     }
 
-    private StandbyView one(VhostName vhost) {
-        return list.withFollowers(vhost::equals).stream().findFirst().orElseThrow(ControlApiException::notFound);
+    private StandbyView requireStatus(VhostName vhost) {
+        return standbyList.listWithFollowers(vhost::equals).stream()
+                .findFirst()
+                .orElseThrow(ControlApiException::notFound);
     }
 
     private HandlerResponse follow(ControlRequest request) {
-        resources.rightsInCluster(request).administer("replication");
+        resources.clusterPermissions(request).checkAdministrator("replication");
         VhostName vhost = request.vhost();
-        List<String> uris = uris(request.required("uris"));
-        resources.require(Feature.PASSIVE_CLUSTERS);
+        List<String> uris = parseUris(request.requiredField("uris"));
+        resources.requireFeature(Feature.PASSIVE_CLUSTERS);
         boolean isNew = resources.cluster().image().definitions().vhost(vhost) == null;
         if (isNew) {
-            resources.change(request, new DefinitionChange.PutVhost(new VhostDefinition(vhost, "", List.of())));
+            resources.submit(request, new DefinitionChange.PutVhost(new VhostDefinition(vhost, "", List.of())));
         }
         try {
             String warning = resources
-                    .writable()
+                    .requireWritable()
                     .links()
                     .follow(vhost, uris, request.json().path("force").asBoolean(false));
-            return HandlerResponse.of(warning == null ? Map.of() : Map.of("warning", warning));
+            return HandlerResponse.ok(warning == null ? Map.of() : Map.of("warning", warning));
         } catch (LinkException e) {
-            if (isNew && resources.scope().store().image().allQueues(vhost).isEmpty()) {
-                resources.change(request, new DefinitionChange.DeleteVhost(vhost));
+            if (isNew && resources.context().store().image().allQueues(vhost).isEmpty()) {
+                resources.submit(request, new DefinitionChange.DeleteVhost(vhost));
             }
-            throw refusal(e);
+            throw toApiError(e);
         }
     }
 
-    private static List<String> uris(JsonNode given) {
-        if (!given.isMissingNode()
-                && !(given.isArray() && given.values().stream().allMatch(JsonNode::isString))) {
+    private static List<String> parseUris(JsonNode json) {
+        if (!json.isMissingNode() && !(json.isArray() && json.values().stream().allMatch(JsonNode::isString))) {
             throw ControlApiException.badRequest("uris must be a list of AMQP URIs");
         }
-        return given.values().stream().map(JsonNode::asString).toList();
+        return json.values().stream().map(JsonNode::asString).toList();
     }
 
     /** Answers with the status just before, whose lag tells what may be missing. */
     public HandlerResponse promote(ControlRequest request) {
-        resources.rightsInCluster(request).administer("replication");
+        resources.clusterPermissions(request).checkAdministrator("replication");
         VhostName vhost = request.vhost();
-        if (resources.imageWith(vhost).definitions().role(vhost) == VhostReplicationState.Role.ACTIVE) {
+        if (resources.requireVhost(vhost).definitions().role(vhost) == VhostReplicationState.Role.ACTIVE) {
             throw ControlApiException.badRequest("vhost '" + vhost + "' is already active");
         }
-        StandbyView before = one(vhost).withoutQueues();
+        StandbyView previousStatus = requireStatus(vhost).withoutQueues();
         try {
-            resources.writable().links().promote(vhost);
-            return HandlerResponse.of(before);
+            resources.requireWritable().links().promote(vhost);
+            return HandlerResponse.ok(previousStatus);
         } catch (LinkException e) {
-            throw refusal(e);
+            throw toApiError(e);
         }
     }
 
     private HandlerResponse switchOver(ControlRequest request) {
-        resources.rightsInCluster(request).administer("replication");
+        resources.clusterPermissions(request).checkAdministrator("replication");
         VhostName vhost = request.vhost();
-        List<String> back = uris(request.json().path("uris"));
-        ClusterImage image = resources.imageWith(vhost);
+        List<String> reverseUris = parseUris(request.json().path("uris"));
+        ClusterImage image = resources.requireVhost(vhost);
         NodeName owner = ReplicationLinks.owner(image, vhost);
         if (image.definitions().role(vhost) != VhostReplicationState.Role.PASSIVE || owner == null) {
             throw ControlApiException.badRequest(
                     "vhost '" + vhost + "' is not passive here. Run the switchover on the passive cluster");
         }
         return new RequestForwarder(resources.cluster())
-                .at(owner, request, PercentEncoding.path("standby", vhost.value(), "switchover"), () -> {
+                .handleOrForward(owner, request, PercentEncoding.path("standby", vhost.value(), "switchover"), () -> {
                     try {
-                        resources.writable().links().switchOver(vhost, back);
-                        return HandlerResponse.done();
+                        resources.requireWritable().links().switchOver(vhost, reverseUris);
+                        return HandlerResponse.noContent();
                     } catch (LinkException e) {
-                        throw refusal(e);
+                        throw toApiError(e);
                     }
                 });
     }
 
-    private static ControlApiException refusal(LinkException failure) {
+    private static ControlApiException toApiError(LinkException failure) {
         return ControlApiException.badRequest(String.valueOf(failure.getMessage()));
     }
 }

@@ -28,34 +28,35 @@ record BackupMessage(
         @Nullable Long due,
         @Nullable Part part) {
     /** Parsers of JSON limit the length of a text. */
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 20;
 
     /** The pieces begin at this offset of a body with this size, both in bytes. */
     record Part(int offset, int size) {}
 
     /** The message with at most so many bytes of its body. A body that is no longer is whole, whatever the offset. */
-    static BackupMessage of(Message message, @Nullable Long due, int offset, int bytesMax) {
+    static BackupMessage of(Message message, @Nullable Long due, int offset, int maxBytes) {
         Base64.Encoder base64 = Base64.getEncoder();
         byte[] bytes = message.body();
-        Part part = bytes.length > bytesMax ? new Part(offset, bytes.length) : null;
+        Part part = bytes.length > maxBytes ? new Part(offset, bytes.length) : null;
         int from = part == null ? 0 : offset;
-        int to = (int) Math.min(bytes.length, (long) from + bytesMax);
-        List<String> pieces = new ArrayList<>();
-        for (int at = from; at < to; at += PIECE_BYTES) {
-            pieces.add(base64.encodeToString(Arrays.copyOfRange(bytes, at, Math.min(to, at + PIECE_BYTES))));
+        int to = (int) Math.min(bytes.length, (long) from + maxBytes);
+        List<String> chunks = new ArrayList<>();
+        for (int position = from; position < to; position += CHUNK_BYTES) {
+            chunks.add(
+                    base64.encodeToString(Arrays.copyOfRange(bytes, position, Math.min(to, position + CHUNK_BYTES))));
         }
         return new BackupMessage(
-                message.exchange(), message.routingKey(), base64.encodeToString(message.header()), pieces, due, part);
+                message.exchange(), message.routingKey(), base64.encodeToString(message.header()), chunks, due, part);
     }
 
     /** The bytes of its pieces. */
-    byte[] bytes() {
+    byte[] decodeBody() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        body.forEach(piece -> bytes.writeBytes(Base64.getDecoder().decode(piece)));
+        body.forEach(chunk -> bytes.writeBytes(Base64.getDecoder().decode(chunk)));
         return bytes.toByteArray();
     }
 
-    SavedMessage with(byte[] wholeBody) {
+    SavedMessage toSavedMessage(byte[] wholeBody) {
         byte[] header = Base64.getDecoder().decode(properties);
         return new SavedMessage(
                 new Message(exchange, key, header, wholeBody, JsonProperties.isPersistent(header)), due);

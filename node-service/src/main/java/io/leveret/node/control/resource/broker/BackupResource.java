@@ -37,128 +37,134 @@ public final class BackupResource {
     /** A larger body is read in parts. */
     private static final int PART_BYTES = 16 << 20;
     /** For callers that know no parts. They restore a message in one request, which takes 64 MiB of Base64. */
-    private static final int WHOLE_BYTES_MAX = 32 << 20;
+    private static final int MAX_UNSPLIT_BODY_BYTES = 32 << 20;
 
     private static final int GONE = 410;
 
     private final ResourceContext resources;
-    private final BodyAssembler partial = new BodyAssembler();
+    private final BodyAssembler partialBody = new BodyAssembler();
 
     public BackupResource(ResourceContext resources) {
         this.resources = resources;
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "backup/{vhost}/{queue}/read", request -> whileItExists(request, this::read))
-                .add("POST", "backup/{vhost}/{queue}/restore", request -> whileItExists(request, this::restore))
+        routes.add("POST", "backup/{vhost}/{queue}/read", request -> withExistingQueue(request, this::read))
+                .add("POST", "backup/{vhost}/{queue}/restore", request -> withExistingQueue(request, this::restore))
                 .add("POST", "backup/{vhost}/{queue}/write", this::write);
     }
 
     /** @param next the body of the request for the next page; null after the last */
     record Page(List<BackupMessage> messages, QueuePage.@Nullable Cursor next) {}
 
-    private QueuePlacement placement(ControlRequest request) {
+    private QueuePlacement requirePlacement(ControlRequest request) {
         if (request.login() != null) {
             throw ControlApiException.accessRefused();
         }
-        QueuePlacement queue =
-                Await.result(resources.writable().store().clusterUpToDate()).placement(QueueResource.name(request));
+        QueuePlacement queue = Await.result(resources.requireWritable().store().clusterUpToDate())
+                .placement(QueueResource.name(request));
         if (queue == null) {
-            throw gone();
+            throw queueGone();
         }
         return queue;
     }
 
     /** A queue that is deleted during a request fails it in many ways, which all mean that it is gone. */
-    private HandlerResponse whileItExists(
+    private HandlerResponse withExistingQueue(
             ControlRequest request, BiFunction<ControlRequest, QueuePlacement, HandlerResponse> action) {
-        QueuePlacement queue = placement(request);
+        QueuePlacement queue = requirePlacement(request);
         try {
             return action.apply(request, queue);
         } catch (ControlApiException e) {
-            throw e.status() == GONE || placement(request).incarnation() != queue.incarnation() ? gone() : e;
+            throw e.status() == GONE || requirePlacement(request).incarnation() != queue.incarnation()
+                    ? queueGone()
+                    : e;
         }
     }
 
     /** Not 404, which a node answers that does not know backups. */
-    private static ControlApiException gone() {
+    private static ControlApiException queueGone() {
         return new ControlApiException(GONE, "gone", "the queue no longer exists");
     }
 
     /** The answer of the queue's leader; null if that is this node. @param action the end of the path, with its query */
-    private @Nullable HandlerResponse forwarded(
+    private @Nullable HandlerResponse forwardToLeader(
             ControlRequest request, QueuePlacement queue, String action, byte[] body) {
         NodeName leader = queue.leader();
         if (leader == null) {
             throw ControlApiException.unavailable("it has no leader");
         }
-        String path = PercentEncoding.path("backup", request.part("vhost"), request.part("queue")) + "/" + action;
-        if (leader.equals(resources.scope().store().localNode())) {
+        String path =
+                PercentEncoding.path("backup", request.pathParam("vhost"), request.pathParam("queue")) + "/" + action;
+        if (leader.equals(resources.context().store().localNode())) {
             return null;
         }
-        HandlerResponse answer = resources.cluster().forward(leader, "POST", path, body);
+        HandlerResponse response = resources.cluster().forward(leader, "POST", path, body);
         // leveretctl would take this reason for that of the node it asked, and give up.
-        if (answer.body() instanceof JsonNode json
-                && json.path("reason").asString("").equals(ResourceContext.STOPPED)) {
+        if (response.body() instanceof JsonNode json
+                && json.path("reason").asString("").equals(ResourceContext.BROKER_STOPPED_REASON)) {
             throw ControlApiException.unavailable(
                     "the broker of its leader " + leader + " is stopped or still starting");
         }
-        return answer;
+        return response;
     }
 
     private HandlerResponse read(ControlRequest request, QueuePlacement queue) {
-        resources.require(Feature.QUEUE_BACKUP);
+        resources.requireFeature(Feature.QUEUE_BACKUP);
         String offset = request.query().get("offset");
         if (offset != null && !offset.matches("[0-9]{1,9}")) {
             throw ControlApiException.badRequest("invalid offset (expected a number of bytes)");
         }
-        QueuePage.Cursor from =
+        QueuePage.Cursor cursor =
                 request.json().isEmpty() ? QueuePage.Cursor.first(queue) : request.json(QueuePage.Cursor.class);
-        if (from.incarnation() != queue.incarnation()) {
-            throw gone();
+        if (cursor.incarnation() != queue.incarnation()) {
+            throw queueGone();
         }
-        HandlerResponse theirs =
-                forwarded(request, queue, offset == null ? "read" : "read?offset=" + offset, Json.bytes(from));
-        if (theirs != null) {
-            return theirs;
+        HandlerResponse leaderResponse = forwardToLeader(
+                request, queue, offset == null ? "read" : "read?offset=" + offset, Json.toBytes(cursor));
+        if (leaderResponse != null) {
+            return leaderResponse;
         }
-        ControlContext scope = resources.scope();
-        QueuePage page = page(scope, queue, from);
+        ControlContext context = resources.context();
+        QueuePage page = readPage(context, queue, cursor);
         long bytes = page.messages().stream()
-                .mapToLong(each -> each.message().memoryBytes())
+                .mapToLong(message -> message.message().memoryBytes())
                 .sum();
-        if (!request.memory().take(bytes)) {
+        if (!request.memory().tryReserve(bytes)) {
             throw ControlApiException.unavailable("too many large requests are in progress");
         }
-        QueueDefinition definition = scope.store().image().queue(queue.queue());
-        boolean isForDelays = definition != null && DelayQueue.isOne(definition);
-        return HandlerResponse.of(new Page(
+        QueueDefinition definition = context.store().image().queue(queue.queue());
+        boolean isDelayQueue = definition != null && DelayQueue.isDelayQueue(definition);
+        return HandlerResponse.ok(new Page(
                 page.messages().stream()
-                        .map(each -> shown(each.message(), isForDelays ? each.expiresAtMillis() : null, offset))
+                        .map(message -> toBackupMessage(
+                                message.message(), isDelayQueue ? message.expiresAtMillis() : null, offset))
                         .toList(),
                 page.next()));
     }
 
     /** The leader of a queue that was just declared may not be open yet, and any leader can give the first page. */
-    private static QueuePage page(ControlContext scope, QueuePlacement queue, QueuePage.Cursor from) {
-        return Await.result(scope.replicas().page(from).exceptionally(fault -> {
-            Throwable cause = Causes.unwrap(fault);
-            boolean mayRecover = from.epoch() == queue.epoch() || from.after().equals(MessageId.ZERO);
-            throw QueuePage.LEADER_CHANGED.equals(cause.getMessage()) && mayRecover
+    private static QueuePage readPage(ControlContext context, QueuePlacement queue, QueuePage.Cursor cursor) {
+        return Await.result(context.replicas().readPage(cursor).exceptionally(failure -> {
+            Throwable cause = Causes.unwrap(failure);
+            boolean isRetryable =
+                    cursor.epoch() == queue.epoch() || cursor.after().equals(MessageId.ZERO);
+            throw QueuePage.LEADER_CHANGED.equals(cause.getMessage()) && isRetryable
                     ? ControlApiException.unavailable("its leader is changing")
                     : new CompletionException(cause);
         }));
     }
 
-    private static BackupMessage shown(Message message, @Nullable Long due, @Nullable String offset) {
+    private static BackupMessage toBackupMessage(Message message, @Nullable Long due, @Nullable String offset) {
         if (offset != null) {
             return BackupMessage.of(message, due, Integer.parseInt(offset), PART_BYTES);
         }
-        if (message.body().length > WHOLE_BYTES_MAX) {
+        if (message.body().length > MAX_UNSPLIT_BODY_BYTES) {
             throw ControlApiException.badRequest("it has a message of " + message.body().length
-                    + " bytes. Upgrade leveretctl and all nodes to copy messages of more than " + WHOLE_BYTES_MAX);
+                    + " bytes. Upgrade leveretctl and all nodes to copy messages of more than "
+                    + MAX_UNSPLIT_BODY_BYTES);
         }
-        return BackupMessage.of(message, due, 0, WHOLE_BYTES_MAX);
+        return BackupMessage.of(message, due, 0, MAX_UNSPLIT_BODY_BYTES);
     }
 
     /** See {@link RestorePage}. A part of a large message comes alone. */
@@ -166,74 +172,79 @@ public final class BackupResource {
             long restore, long first, @Nullable List<BackupMessage> messages) {}
 
     private HandlerResponse restore(ControlRequest request, QueuePlacement queue) {
-        HandlerResponse theirs = forwarded(request, queue, "restore", request.body());
-        if (theirs != null) {
-            return theirs;
+        HandlerResponse leaderResponse = forwardToLeader(request, queue, "restore", request.body());
+        if (leaderResponse != null) {
+            return leaderResponse;
         }
-        ControlContext scope = resources.scope();
-        RestoreRequest asked = request.json(RestoreRequest.class);
-        RestorePage page = new RestorePage(asked.restore, asked.first, whole(asked, queue, scope));
-        return HandlerResponse.of(Await.result(scope.replicas()
+        ControlContext context = resources.context();
+        RestoreRequest restoreRequest = request.json(RestoreRequest.class);
+        RestorePage page = new RestorePage(
+                restoreRequest.restore, restoreRequest.first, assembleMessages(restoreRequest, queue, context));
+        return HandlerResponse.ok(Await.result(context.replicas()
                 .restore(queue, page)
-                .exceptionally(fault -> {
-                    Throwable cause = fault.getCause() == null ? fault : fault.getCause();
+                .exceptionally(failure -> {
+                    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
                     throw cause instanceof QueueUnavailableException
                             ? ControlApiException.unavailable(String.valueOf(cause.getMessage()))
                             : new CompletionException(cause);
                 })));
     }
 
-    private List<SavedMessage> whole(RestoreRequest asked, QueuePlacement queue, ControlContext scope) {
-        List<BackupMessage> messages = asked.messages;
+    private List<SavedMessage> assembleMessages(
+            RestoreRequest restoreRequest, QueuePlacement queue, ControlContext context) {
+        List<BackupMessage> messages = restoreRequest.messages;
         if (messages == null || messages.isEmpty()) {
             return List.of();
         }
-        unblockedPath(queue.queue());
-        if (messages.stream().allMatch(each -> each.part() == null)) {
-            return messages.stream().map(each -> each.with(each.bytes())).toList();
+        requireUnblockedPath(queue.queue());
+        if (messages.stream().allMatch(message -> message.part() == null)) {
+            return messages.stream()
+                    .map(message -> message.toSavedMessage(message.decodeBody()))
+                    .toList();
         }
-        BackupMessage only = messages.get(0);
-        BackupMessage.Part part = only.part();
+        BackupMessage message = messages.get(0);
+        BackupMessage.Part part = message.part();
         if (part == null || messages.size() > 1) {
             throw ControlApiException.badRequest("a part of a message must be alone in its request");
         }
-        BodyAssembler.MessageKey owner = new BodyAssembler.MessageKey(queue.incarnation(), asked.restore, asked.first);
-        byte[] body = partial.add(owner, part, only.bytes(), scope);
-        return body == null ? List.of() : List.of(only.with(body));
+        BodyAssembler.MessageKey messageKey =
+                new BodyAssembler.MessageKey(queue.incarnation(), restoreRequest.restore, restoreRequest.first);
+        byte[] body = partialBody.add(messageKey, part, message.decodeBody(), context);
+        return body == null ? List.of() : List.of(message.toSavedMessage(body));
     }
 
-    private PublishPath unblockedPath(QueueName queue) {
-        PublishPath path = resources.vhost(queue.vhost()).path(PublishSource.RESTORE);
+    private PublishPath requireUnblockedPath(QueueName queue) {
+        PublishPath path = resources.vhost(queue.vhost()).publishPath(PublishSource.RESTORE);
         MessageResource.refuseIfBlocked(path);
         return path;
     }
 
     /** Publishes the messages, under the limits of the queue. The leveretctl of release 0.3.0 restores in this way. */
     private HandlerResponse write(ControlRequest request) {
-        QueueName name = placement(request).queue();
-        ControlContext scope = resources.scope();
-        PublishPath path = unblockedPath(name);
-        List<Message> messages = request.required("messages").values().stream()
-                .map(each -> Json.convert(each, BackupMessage.class))
-                .map(each -> each.with(each.bytes()).message())
+        QueueName name = requirePlacement(request).queue();
+        ControlContext context = resources.context();
+        PublishPath path = requireUnblockedPath(name);
+        List<Message> messages = request.requiredField("messages").values().stream()
+                .map(element -> Json.convert(element, BackupMessage.class))
+                .map(message -> message.toSavedMessage(message.decodeBody()).message())
                 .toList();
-        Await.result(scope.queues().ready(name));
-        QueueHandle queue = scope.queues().find(name);
+        Await.result(context.queues().whenReady(name));
+        QueueHandle queue = context.queues().find(name);
         if (queue == null) {
-            throw gone();
+            throw queueGone();
         }
         List<RoutedMessage> admitted =
-                messages.stream().map(each -> path.admit(each, queue)).toList();
+                messages.stream().map(message -> path.admit(message, queue)).toList();
         // As redelivered, because the cluster of the backup may have delivered any of them.
-        int refused =
-                Await.result(scope.vhosts().confirms(scope.executor(), false).publishAndClose(path, admitted, true));
-        if (refused > 0) {
+        int refusedCount = Await.result(
+                context.vhosts().newPublisher(context.executor(), false).publishAndClose(path, admitted, true));
+        if (refusedCount > 0) {
             throw ControlApiException.badRequest(
-                    "it refused " + refused + " messages: it is full, or has no leader, or too few mirrors");
+                    "it refused " + refusedCount + " messages: it is full, or has no leader, or too few mirrors");
         }
-        if (!queue.equals(scope.queues().find(name))) {
-            throw gone(); // a deleted queue confirms everything
+        if (!queue.equals(context.queues().find(name))) {
+            throw queueGone(); // a deleted queue confirms everything
         }
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 }

@@ -15,64 +15,64 @@ import org.jspecify.annotations.Nullable;
  * while.
  */
 final class BodyAssembler {
-    private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     /** The message with this number in a restore into a queue. */
     record MessageKey(long incarnation, long restore, long number) {}
 
-    private @Nullable MessageKey owner;
+    private @Nullable MessageKey currentKey;
     private ByteBuffer body = ByteBuffer.allocate(0);
-    private MessagePool.@Nullable Share memory;
-    private long parts;
+    private MessagePool.@Nullable Share reservation;
+    private long partCount;
 
     /** @return the whole body after its last part, else null */
-    synchronized byte @Nullable [] add(MessageKey of, BackupMessage.Part part, byte[] bytes, ControlContext scope) {
-        check(part, bytes.length);
+    synchronized byte @Nullable [] add(MessageKey key, BackupMessage.Part part, byte[] bytes, ControlContext context) {
+        validatePart(part, bytes.length);
         if (part.offset() == 0) {
-            forget(parts);
-            MessagePool.Share share = scope.memory().share(MessagePool.Use.JOBS);
-            if (!share.tryTake(part.size())) {
+            releaseIfIdle(partCount);
+            MessagePool.Share share = context.memory().share(MessagePool.Use.JOBS);
+            if (!share.tryAcquire(part.size())) {
                 share.close();
                 throw ControlApiException.unavailable(
                         "moves and replication links hold the memory for a large message");
             }
-            memory = share;
+            reservation = share;
             body = ByteBuffer.allocate(part.size());
-            owner = of;
+            currentKey = key;
         }
-        if (!of.equals(owner) || part.size() != body.capacity() || part.offset() > body.position()) {
+        if (!key.equals(currentKey) || part.size() != body.capacity() || part.offset() > body.position()) {
             return null;
         }
-        long added = ++parts;
-        byte[] whole = body.position(part.offset()).put(bytes).hasRemaining() ? null : body.array();
-        if (whole == null) {
-            SerialExecutor timers = scope.executor();
-            timers.execute(() -> timers.schedule(() -> forget(added), KEPT_NANOS));
+        long partNumber = ++partCount;
+        byte[] completeBody = body.position(part.offset()).put(bytes).hasRemaining() ? null : body.array();
+        if (completeBody == null) {
+            SerialExecutor executor = context.executor();
+            executor.execute(() -> executor.schedule(() -> releaseIfIdle(partNumber), IDLE_TIMEOUT_NANOS));
         } else {
-            forget(added);
+            releaseIfIdle(partNumber);
         }
-        return whole;
+        return completeBody;
     }
 
-    private static void check(BackupMessage.Part part, int bytes) {
+    private static void validatePart(BackupMessage.Part part, int bytes) {
         if (part.offset() < 0 || (long) part.offset() + bytes > part.size()) {
             throw ControlApiException.badRequest("a part of a message lies outside its body");
         }
-        long most = HeapBudget.RESTORED_BODY.bytes();
-        if (part.size() > most) {
+        long maxBytes = HeapBudget.RESTORED_BODY.bytes();
+        if (part.size() > maxBytes) {
             throw ControlApiException.badRequest(
-                    "it has a message of " + part.size() + " bytes, but its leader accepts at most " + most
+                    "it has a message of " + part.size() + " bytes, but its leader accepts at most " + maxBytes
                             + ": a quarter of the heap, and 128 MiB at most. Raise -Xmx in LEVERET_JAVA_OPTS");
         }
     }
 
     /** Frees the memory, unless a part has come after this one. */
-    private synchronized void forget(long lastPart) {
-        if (parts == lastPart) {
-            owner = null;
+    private synchronized void releaseIfIdle(long lastPart) {
+        if (partCount == lastPart) {
+            currentKey = null;
             body = ByteBuffer.allocate(0);
-            if (memory != null) {
-                memory.close();
+            if (reservation != null) {
+                reservation.close();
             }
         }
     }

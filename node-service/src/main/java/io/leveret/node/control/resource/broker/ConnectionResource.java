@@ -37,8 +37,8 @@ public final class ConnectionResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "connections", request -> HandlerResponse.of(sampled(request, this::connections)))
-                .add("GET", "connections/{connection}", this::connection)
+        routes.add("GET", "connections", request -> HandlerResponse.ok(listWithSamples(request, this::connections)))
+                .add("GET", "connections/{connection}", this::getConnection)
                 .add("DELETE", "connections/{connection}", this::close)
                 .add("GET", "connections/{connection}/channels", this::channelsOfConnection)
                 .add("GET", "vhosts/{vhost}/connections", this::connectionsOfVhost)
@@ -46,55 +46,56 @@ public final class ConnectionResource {
                 .add(
                         "GET",
                         "channels",
-                        request -> HandlerResponse.of(sampled(request, selection -> channels(false, selection))))
-                .add("GET", "channels/{channel}", this::channel)
-                .add("GET", "consumers", request -> HandlerResponse.of(consumers()))
+                        request ->
+                                HandlerResponse.ok(listWithSamples(request, selection -> channels(false, selection))))
+                .add("GET", "channels/{channel}", this::getChannel)
+                .add("GET", "consumers", request -> HandlerResponse.ok(consumers()))
                 .add("GET", "consumers/{vhost}", this::consumersOfVhost)
-                .add("DELETE", "node/connections/{connection}", this::closeHere);
+                .add("DELETE", "node/connections/{connection}", this::closeLocal);
     }
 
     /** Only the plain list tells whether samples would make it too large. */
-    private static <T> List<T> sampled(ControlRequest request, Function<Selection, List<T>> list) {
-        List<T> plain = list.apply(Selection.ALL);
-        Selection selection = Selection.ALL.withSamples(request, plain.size());
-        return selection.windows().isEmpty() ? plain : list.apply(selection);
+    private static <T> List<T> listWithSamples(ControlRequest request, Function<Selection, List<T>> lister) {
+        List<T> unsampled = lister.apply(Selection.ALL);
+        Selection selection = Selection.ALL.withSamples(request, unsampled.size());
+        return selection.windows().isEmpty() ? unsampled : lister.apply(selection);
     }
 
     private List<ConnectionView> connections(Selection selection) {
-        return OverviewResource.all(
+        return OverviewResource.flatten(
                 resources.cluster().reports(Set.of(Part.CONNECTIONS), selection), NodeReport::connections);
     }
 
-    private ConnectionView find(ControlRequest request) {
-        String name = request.part("connection");
+    private ConnectionView requireConnection(ControlRequest request) {
+        String name = request.pathParam("connection");
         return connections(Selection.ALL.withSamples(request)).stream()
                 .filter(connection -> connection.name().equals(name))
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound);
     }
 
-    private HandlerResponse connection(ControlRequest request) {
-        return HandlerResponse.of(find(request));
+    private HandlerResponse getConnection(ControlRequest request) {
+        return HandlerResponse.ok(requireConnection(request));
     }
 
     private HandlerResponse connectionsOfVhost(ControlRequest request) {
-        resources.imageWith(request.vhost());
-        return HandlerResponse.of(connections(Selection.ALL).stream()
-                .filter(connection -> connection.vhost().equals(request.part("vhost")))
+        resources.requireVhost(request.vhost());
+        return HandlerResponse.ok(connections(Selection.ALL).stream()
+                .filter(connection -> connection.vhost().equals(request.pathParam("vhost")))
                 .toList());
     }
 
     private HandlerResponse close(ControlRequest request) {
-        ConnectionView connection = find(request);
+        ConnectionView connection = requireConnection(request);
         if (connection.state().equals(CLOSING)) {
             // The client has already received the reason.
             throw ControlApiException.notFound();
         }
         String reason = request.headers().getOrDefault("x-reason", DEFAULT_REASON);
-        ControlContext scope = resources.scope();
-        if (connection.node().equals(scope.store().localNode().value())) {
-            scope.connections().close(connection.name(), reason);
-            return HandlerResponse.done();
+        ControlContext context = resources.context();
+        if (connection.node().equals(context.store().localNode().value())) {
+            context.connections().close(connection.name(), reason);
+            return HandlerResponse.noContent();
         }
         return resources
                 .cluster()
@@ -106,32 +107,32 @@ public final class ConnectionResource {
                         new byte[0]);
     }
 
-    private HandlerResponse closeHere(ControlRequest request) {
+    private HandlerResponse closeLocal(ControlRequest request) {
         boolean isClosed = resources
-                .scope()
+                .context()
                 .connections()
-                .close(request.part("connection"), request.query().getOrDefault("reason", DEFAULT_REASON));
+                .close(request.pathParam("connection"), request.query().getOrDefault("reason", DEFAULT_REASON));
         if (!isClosed) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 
-    private List<ChannelView> channels(boolean withConsumers, Selection selection) {
+    private List<ChannelView> channels(boolean includeConsumers, Selection selection) {
         List<NodeReport> reports = resources
                 .cluster()
-                .reports(withConsumers ? Set.of(Part.CHANNELS, Part.DETAILS) : Set.of(Part.CHANNELS), selection);
-        List<ChannelView> list = OverviewResource.all(reports, NodeReport::channels);
-        if (!withConsumers) {
-            return list;
+                .reports(includeConsumers ? Set.of(Part.CHANNELS, Part.DETAILS) : Set.of(Part.CHANNELS), selection);
+        List<ChannelView> channels = OverviewResource.flatten(reports, NodeReport::channels);
+        if (!includeConsumers) {
+            return channels;
         }
         Map<String, List<ConsumerView>> consumers = ConsumerViews.of(
                         reports,
                         new QueueViews(
-                                resources.cluster(), resources.scope().store().cluster(), List.of()))
+                                resources.cluster(), resources.context().store().cluster(), List.of()))
                 .stream()
                 .collect(Collectors.groupingBy(consumer -> consumer.channel().name()));
-        return list.stream()
+        return channels.stream()
                 .map(channel -> withConsumers(channel, consumers.getOrDefault(channel.name(), List.of())))
                 .toList();
     }
@@ -162,24 +163,24 @@ public final class ConnectionResource {
                 channel.publishes());
     }
 
-    private HandlerResponse channel(ControlRequest request) {
-        return HandlerResponse.of(channels(true, Selection.ALL.withSamples(request)).stream()
-                .filter(channel -> channel.name().equals(request.part("channel")))
+    private HandlerResponse getChannel(ControlRequest request) {
+        return HandlerResponse.ok(channels(true, Selection.ALL.withSamples(request)).stream()
+                .filter(channel -> channel.name().equals(request.pathParam("channel")))
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound));
     }
 
     private HandlerResponse channelsOfConnection(ControlRequest request) {
-        find(request);
-        return HandlerResponse.of(channels(false, Selection.ALL).stream()
-                .filter(channel -> channel.connection().name().equals(request.part("connection")))
+        requireConnection(request);
+        return HandlerResponse.ok(channels(false, Selection.ALL).stream()
+                .filter(channel -> channel.connection().name().equals(request.pathParam("connection")))
                 .toList());
     }
 
     private HandlerResponse channelsOfVhost(ControlRequest request) {
-        resources.imageWith(request.vhost());
-        return HandlerResponse.of(channels(false, Selection.ALL).stream()
-                .filter(channel -> channel.vhost().equals(request.part("vhost")))
+        resources.requireVhost(request.vhost());
+        return HandlerResponse.ok(channels(false, Selection.ALL).stream()
+                .filter(channel -> channel.vhost().equals(request.pathParam("vhost")))
                 .toList());
     }
 
@@ -192,8 +193,8 @@ public final class ConnectionResource {
 
     private HandlerResponse consumersOfVhost(ControlRequest request) {
         VhostName vhost = request.vhost();
-        resources.imageWith(vhost);
-        return HandlerResponse.of(consumers().stream()
+        resources.requireVhost(vhost);
+        return HandlerResponse.ok(consumers().stream()
                 .filter(consumer -> consumer.queue().vhost().equals(vhost.value()))
                 .toList());
     }

@@ -47,8 +47,8 @@ import tools.jackson.databind.JsonNode;
 
 /** Exchanges and bindings. */
 public final class ExchangeResource {
-    private static final String DEFAULT_IN_PATHS = "amq.default";
-    private static final String NOBODY = "";
+    private static final String DEFAULT_EXCHANGE_ALIAS = "amq.default";
+    private static final String NO_OWNER = "";
 
     private final ResourceContext resources;
 
@@ -57,9 +57,9 @@ public final class ExchangeResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "exchanges", this::all)
-                .add("GET", "exchanges/{vhost}", this::ofVhost)
-                .add("GET", "exchanges/{vhost}/{exchange}", this::one)
+        routes.add("GET", "exchanges", this::listAll)
+                .add("GET", "exchanges/{vhost}", this::listInVhost)
+                .add("GET", "exchanges/{vhost}/{exchange}", this::get)
                 .add("PUT", "exchanges/{vhost}/{exchange}", this::declare)
                 .add("DELETE", "exchanges/{vhost}/{exchange}", this::delete)
                 .add("GET", "exchanges/{vhost}/{exchange}/bindings/source", this::bindingsFrom)
@@ -68,32 +68,32 @@ public final class ExchangeResource {
                 .add("GET", "queues/{vhost}/{queue}/bindings", this::bindingsToQueue)
                 .add("GET", "bindings", this::allBindings)
                 .add("GET", "bindings/{vhost}", this::bindingsOfVhost);
-        addPair(routes, "q", Kind.QUEUE);
-        addPair(routes, "e", Kind.EXCHANGE);
+        addBindingRoutes(routes, "q", Kind.QUEUE);
+        addBindingRoutes(routes, "e", Kind.EXCHANGE);
     }
 
-    private void addPair(Routes routes, String letter, Kind kind) {
-        String path = "bindings/{vhost}/e/{exchange}/" + letter + "/{destination}";
-        routes.add("GET", path, request -> HandlerResponse.of(between(request, kind, binding -> true)))
+    private void addBindingRoutes(Routes routes, String kindSegment, Kind kind) {
+        String path = "bindings/{vhost}/e/{exchange}/" + kindSegment + "/{destination}";
+        routes.add("GET", path, request -> HandlerResponse.ok(bindingsBetween(request, kind, binding -> true)))
                 .add("POST", path, request -> bind(request, kind))
-                .add("GET", path + "/{key}", request -> HandlerResponse.of(named(request, kind)))
+                .add("GET", path + "/{key}", request -> HandlerResponse.ok(requireBinding(request, kind)))
                 .add("DELETE", path + "/{key}", request -> unbind(request, kind));
     }
 
-    private static ExchangeName name(VhostName vhost, String part) {
+    private static ExchangeName name(VhostName vhost, String segment) {
         try {
-            return new ExchangeName(vhost, part.equals(DEFAULT_IN_PATHS) ? "" : part);
+            return new ExchangeName(vhost, segment.equals(DEFAULT_EXCHANGE_ALIAS) ? "" : segment);
         } catch (IllegalArgumentException e) {
             throw ControlApiException.badRequest(
-                    "exchange should be less than 255 bytes, actually was " + part.length());
+                    "exchange should be less than 255 bytes, actually was " + segment.length());
         }
     }
 
     static ExchangeName name(ControlRequest request) {
-        return name(request.vhost(), request.part("exchange"));
+        return name(request.vhost(), request.pathParam("exchange"));
     }
 
-    private HandlerResponse all(ControlRequest request) {
+    private HandlerResponse listAll(ControlRequest request) {
         ClusterImage image = resources.cluster().image();
         return list(request, image, image.definitions().vhosts().keySet());
     }
@@ -105,31 +105,31 @@ public final class ExchangeResource {
         PolicyMatcherCache matchers = new PolicyMatcherCache();
         ExchangeStats exchangeStats =
                 exchangeStats(request, Set.of(Part.EXCHANGES), Selection.ALL.withSamples(request, exchanges.size()));
-        Map<QueueName, Long> delayed = delayed(request, exchanges);
-        return HandlerResponse.of(exchanges.stream()
+        Map<QueueName, Long> delayQueueLengths = delayQueueLengths(request, exchanges);
+        return HandlerResponse.ok(exchanges.stream()
                 .map(exchange -> view(
                         exchange,
                         matchers.forExchange(image.definitions(), exchange.name()),
                         exchangeStats,
-                        delayed,
+                        delayQueueLengths,
                         false))
                 .toList());
     }
 
     /** The lengths of the delay queues of these exchanges, as far as their leaders tell them. */
-    private Map<QueueName, Long> delayed(ControlRequest request, List<ExchangeDefinition> exchanges) {
+    private Map<QueueName, Long> delayQueueLengths(ControlRequest request, List<ExchangeDefinition> exchanges) {
         Map<String, List<String>> names = exchanges.stream()
                 .filter(DelayQueue::isNeededBy)
-                .map(each -> DelayQueue.name(each.name()))
+                .map(exchange -> DelayQueue.nameFor(exchange.name()))
                 .collect(Collectors.groupingBy(
                         queue -> queue.vhost().value(), Collectors.mapping(QueueName::value, Collectors.toList())));
         Map<QueueName, Long> lengths = new HashMap<>();
         if (!names.isEmpty() && !request.flag("disable_stats")) {
             List<NodeReport> reports = QueueListResource.reports(resources.cluster(), new QueueNames(names));
-            for (QueueReport each : OverviewResource.all(reports, NodeReport::queues)) {
-                Long messages = each.figures().messages();
+            for (QueueReport report : OverviewResource.flatten(reports, NodeReport::queues)) {
+                Long messages = report.figures().messages();
                 if (messages != null) {
-                    lengths.put(QueueName.of(each.vhost(), each.name()), messages);
+                    lengths.put(QueueName.of(report.vhost(), report.name()), messages);
                 }
             }
         }
@@ -142,15 +142,15 @@ public final class ExchangeResource {
                 request.flag("disable_stats") ? List.of() : resources.cluster().reports(parts, selection));
     }
 
-    private HandlerResponse ofVhost(ControlRequest request) {
-        return list(request, resources.imageWith(request.vhost()), List.of(request.vhost()));
+    private HandlerResponse listInVhost(ControlRequest request) {
+        return list(request, resources.requireVhost(request.vhost()), List.of(request.vhost()));
     }
 
     private static ExchangeView view(
             ExchangeDefinition exchange,
             EffectivePolicy policy,
             ExchangeStats exchangeStats,
-            Map<QueueName, Long> delayed,
+            Map<QueueName, Long> delayQueueLengths,
             boolean isDetailed) {
         String name = exchange.name().value();
         boolean isPredeclared = name.isEmpty() || name.startsWith("amq.");
@@ -166,10 +166,10 @@ public final class ExchangeResource {
                 policy.policy(),
                 exchangeStats.stats(exchange.name()),
                 isDetailed ? exchangeStats.incoming(exchange.name()) : null,
-                DelayQueue.isNeededBy(exchange) ? delayed.get(DelayQueue.name(exchange.name())) : null);
+                DelayQueue.isNeededBy(exchange) ? delayQueueLengths.get(DelayQueue.nameFor(exchange.name())) : null);
     }
 
-    private HandlerResponse one(ControlRequest request) {
+    private HandlerResponse get(ControlRequest request) {
         ClusterImage image = resources.cluster().image();
         ExchangeDefinition exchange = image.definitions().exchange(name(request));
         if (exchange == null) {
@@ -177,11 +177,11 @@ public final class ExchangeResource {
         }
         ExchangeStats exchangeStats = exchangeStats(
                 request, Set.of(Part.EXCHANGES, Part.CHANNELS, Part.DETAILS), Selection.ALL.withSamples(request));
-        return HandlerResponse.of(view(
+        return HandlerResponse.ok(view(
                 exchange,
                 new PolicyMatcherCache().forExchange(image.definitions(), exchange.name()),
                 exchangeStats,
-                delayed(request, List.of(exchange)),
+                delayQueueLengths(request, List.of(exchange)),
                 true));
     }
 
@@ -189,9 +189,9 @@ public final class ExchangeResource {
         ExchangeName name = name(request);
         JsonNode body = request.json();
         var vhost = resources.vhost(request, name.vhost());
-        Map<String, Object> arguments = Json.object(body.path("arguments"));
-        AccessRefusedException ifNew = resources.rights(request).declareExchange(name, arguments);
-        boolean isThere = resources.scope().store().image().exchange(name) != null;
+        Map<String, Object> arguments = Json.toMap(body.path("arguments"));
+        AccessRefusedException refusalIfNew = resources.permissions(request).checkDeclareExchange(name, arguments);
+        boolean exists = resources.context().store().image().exchange(name) != null;
         Await.result(vhost.declareExchange(
                 new ExchangeDefinition(
                         name,
@@ -200,101 +200,101 @@ public final class ExchangeResource {
                         QueueResource.flag(body, "auto_delete"),
                         QueueResource.flag(body, "internal"),
                         arguments),
-                ifNew));
-        return HandlerResponse.createdOrDone(!isThere);
+                refusalIfNew));
+        return HandlerResponse.createdOrNoContent(!exists);
     }
 
     private HandlerResponse delete(ControlRequest request) {
         ExchangeName name = name(request);
-        resources.imageWith(name.vhost());
-        resources.rights(request).deleteExchange(name);
+        resources.requireVhost(name.vhost());
+        resources.permissions(request).checkDeleteExchange(name);
         if (resources.cluster().image().definitions().exchange(name) == null) {
             throw ControlApiException.notFound();
         }
         Await.result(resources.vhost(request, name.vhost()).deleteExchange(name.value(), request.flag("if-unused")));
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 
     // ---- bindings
 
     private HandlerResponse bindingsFrom(ControlRequest request) {
         ExchangeName source = name(request);
-        ClusterImage image = resources.imageWith(source.vhost());
-        return HandlerResponse.of(views(
+        ClusterImage image = resources.requireVhost(source.vhost());
+        return HandlerResponse.ok(bindingViews(
                 image.definitions(), source.vhost(), binding -> binding.source().equals(source)));
     }
 
     private HandlerResponse pageOfBindings(ControlRequest request) {
         ExchangeName source = name(request);
-        DefinitionsImage image = resources.imageWith(source.vhost()).definitions();
-        String text = request.query().getOrDefault("text", "");
+        DefinitionsImage image = resources.requireVhost(source.vhost()).definitions();
+        String searchText = request.query().getOrDefault("text", "");
         if (source.value().isEmpty()) {
-            return HandlerResponse.of(BindingPage.of(
+            return HandlerResponse.ok(BindingPage.of(
                     image.queues(source.vhost()).keySet(),
-                    queue -> queue.contains(text),
+                    queue -> queue.contains(searchText),
                     request.page(),
-                    queue -> view(implied(source.vhost(), queue))));
+                    queue -> view(implicitBinding(source.vhost(), queue))));
         }
-        return HandlerResponse.of(BindingPage.of(
+        return HandlerResponse.ok(BindingPage.of(
                 image.bindingsFrom(source),
-                binding -> binding.destination().name().contains(text)
-                        || binding.bindingKey().contains(text),
+                binding -> binding.destination().name().contains(searchText)
+                        || binding.bindingKey().contains(searchText),
                 request.page(),
                 ExchangeResource::view));
     }
 
     private HandlerResponse bindingsToExchange(ControlRequest request) {
         ExchangeName destination = name(request);
-        ClusterImage image = resources.imageWith(destination.vhost());
-        return HandlerResponse.of(image.definitions().bindingsTo(destination).stream()
+        ClusterImage image = resources.requireVhost(destination.vhost());
+        return HandlerResponse.ok(image.definitions().bindingsTo(destination).stream()
                 .map(ExchangeResource::view)
                 .toList());
     }
 
     private HandlerResponse bindingsToQueue(ControlRequest request) {
         QueueName queue = QueueResource.name(request);
-        ClusterImage image = resources.imageWith(queue.vhost());
+        ClusterImage image = resources.requireVhost(queue.vhost());
         if (image.definitions().queue(queue) == null) {
-            return HandlerResponse.of(List.of());
+            return HandlerResponse.ok(List.of());
         }
-        List<BindingView> list = new ArrayList<>();
+        List<BindingView> bindings = new ArrayList<>();
         if (!QueueKind.of(queue).isInternal()) {
-            list.add(view(implied(queue.vhost(), queue.value())));
+            bindings.add(view(implicitBinding(queue.vhost(), queue.value())));
         }
-        image.definitions().bindingsTo(queue).forEach(binding -> list.add(view(binding)));
-        return HandlerResponse.of(list);
+        image.definitions().bindingsTo(queue).forEach(binding -> bindings.add(view(binding)));
+        return HandlerResponse.ok(bindings);
     }
 
     private HandlerResponse allBindings(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        List<BindingView> list = new ArrayList<>();
-        image.vhosts().keySet().forEach(vhost -> list.addAll(views(image, vhost, binding -> true)));
-        return HandlerResponse.of(list);
+        List<BindingView> bindings = new ArrayList<>();
+        image.vhosts().keySet().forEach(vhost -> bindings.addAll(bindingViews(image, vhost, binding -> true)));
+        return HandlerResponse.ok(bindings);
     }
 
     private HandlerResponse bindingsOfVhost(ControlRequest request) {
-        DefinitionsImage image = resources.imageWith(request.vhost()).definitions();
-        return HandlerResponse.of(views(image, request.vhost(), binding -> true));
+        DefinitionsImage image = resources.requireVhost(request.vhost()).definitions();
+        return HandlerResponse.ok(bindingViews(image, request.vhost(), binding -> true));
     }
 
     /** The binding of each queue to the default exchange. */
-    private static BindingDefinition implied(VhostName vhost, String queue) {
+    private static BindingDefinition implicitBinding(VhostName vhost, String queue) {
         return new BindingDefinition(new ExchangeName(vhost, ""), new Destination(Kind.QUEUE, queue), queue, Map.of());
     }
 
-    private static List<BindingView> views(
-            DefinitionsImage image, VhostName vhost, Predicate<BindingDefinition> which) {
-        List<BindingView> list = new ArrayList<>();
+    private static List<BindingView> bindingViews(
+            DefinitionsImage image, VhostName vhost, Predicate<BindingDefinition> filter) {
+        List<BindingView> bindings = new ArrayList<>();
         image.queues(vhost).keySet().stream()
-                .map(queue -> implied(vhost, queue))
-                .filter(which)
-                .forEach(binding -> list.add(view(binding)));
+                .map(queue -> implicitBinding(vhost, queue))
+                .filter(filter)
+                .forEach(binding -> bindings.add(view(binding)));
         image.exchanges(vhost)
                 .values()
                 .forEach(exchange -> image.bindingsFrom(exchange.name()).stream()
-                        .filter(which)
-                        .forEach(binding -> list.add(view(binding))));
-        return list;
+                        .filter(filter)
+                        .forEach(binding -> bindings.add(view(binding))));
+        return bindings;
     }
 
     public static BindingView view(BindingDefinition binding) {
@@ -308,54 +308,54 @@ public final class ExchangeResource {
                 BindingView.propertiesKey(binding.bindingKey(), binding.arguments()));
     }
 
-    private List<BindingView> between(ControlRequest request, Kind kind, Predicate<BindingView> which) {
+    private List<BindingView> bindingsBetween(ControlRequest request, Kind kind, Predicate<BindingView> filter) {
         VhostName vhost = request.vhost();
-        DefinitionsImage image = resources.imageWith(vhost).definitions();
-        ExchangeName source = name(vhost, request.part("exchange"));
+        DefinitionsImage image = resources.requireVhost(vhost).definitions();
+        ExchangeName source = name(vhost, request.pathParam("exchange"));
         Destination destination = destination(request, kind);
-        return views(
+        return bindingViews(
                         image,
                         vhost,
                         binding -> binding.source().equals(source)
                                 && binding.destination().equals(destination))
                 .stream()
-                .filter(which)
+                .filter(filter)
                 .toList();
     }
 
     private static Destination destination(ControlRequest request, Kind kind) {
-        String part = request.part("destination");
-        return new Destination(kind, kind == Kind.EXCHANGE && part.equals(DEFAULT_IN_PATHS) ? "" : part);
+        String segment = request.pathParam("destination");
+        return new Destination(kind, kind == Kind.EXCHANGE && segment.equals(DEFAULT_EXCHANGE_ALIAS) ? "" : segment);
     }
 
-    private BindingView named(ControlRequest request, Kind kind) {
-        return between(request, kind, view -> view.isNamedBy(request.part("key"))).stream()
+    private BindingView requireBinding(ControlRequest request, Kind kind) {
+        return bindingsBetween(request, kind, view -> view.isNamedBy(request.pathParam("key"))).stream()
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound);
     }
 
     private void checkAccess(ControlRequest request, Kind kind, String bindingKey) {
-        PermissionChecker rights = resources.rights(request);
+        PermissionChecker permissions = resources.permissions(request);
         VhostName vhost = request.vhost();
-        ExchangeName source = name(vhost, request.part("exchange"));
+        ExchangeName source = name(vhost, request.pathParam("exchange"));
         if (kind == Kind.QUEUE) {
-            rights.bind(new QueueName(vhost, request.part("destination")), source, bindingKey);
+            permissions.checkBind(new QueueName(vhost, request.pathParam("destination")), source, bindingKey);
         } else {
-            rights.bind(name(vhost, request.part("destination")), source, bindingKey);
+            permissions.checkBind(name(vhost, request.pathParam("destination")), source, bindingKey);
         }
     }
 
     private HandlerResponse bind(ControlRequest request, Kind kind) {
         JsonNode body = request.json();
-        String key = ShortString.checked("routing_key", text(body.path("routing_key")));
+        String key = ShortString.checked("routing_key", asString(body.path("routing_key")));
         checkAccess(request, kind, key);
-        Map<String, Object> arguments = Json.object(body.path("arguments"));
-        String source = name(request.vhost(), request.part("exchange")).value();
+        Map<String, Object> arguments = Json.toMap(body.path("arguments"));
+        String source = name(request.vhost(), request.pathParam("exchange")).value();
         String destination = destination(request, kind).name();
         var vhost = resources.vhost(request, request.vhost());
         Await.result(
                 kind == Kind.QUEUE
-                        ? vhost.bindQueue(destination, source, key, arguments, NOBODY)
+                        ? vhost.bindQueue(destination, source, key, arguments, NO_OWNER)
                         : vhost.bindExchange(destination, source, key, arguments));
         // Form encoding, as in RabbitMQ: a space becomes a plus.
         String location = URLEncoder.encode(destination, StandardCharsets.UTF_8) + "/"
@@ -364,14 +364,14 @@ public final class ExchangeResource {
         return new HandlerResponse(201, null, Map.of("Location", location));
     }
 
-    private static String text(@Nullable JsonNode value) {
+    private static String asString(@Nullable JsonNode value) {
         return value == null || value.isMissingNode() || value.isNull()
                 ? ""
                 : value.isString() ? value.stringValue() : value.toString();
     }
 
     private HandlerResponse unbind(ControlRequest request, Kind kind) {
-        BindingView binding = named(request, kind);
+        BindingView binding = requireBinding(request, kind);
         checkAccess(request, kind, binding.routingKey());
         var vhost = resources.vhost(request, request.vhost());
         Await.result(
@@ -381,9 +381,9 @@ public final class ExchangeResource {
                                 binding.source(),
                                 binding.routingKey(),
                                 binding.arguments(),
-                                NOBODY)
+                                NO_OWNER)
                         : vhost.unbindExchange(
                                 binding.destination(), binding.source(), binding.routingKey(), binding.arguments()));
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 }

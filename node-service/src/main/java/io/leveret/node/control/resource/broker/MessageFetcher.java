@@ -24,31 +24,31 @@ import org.jspecify.annotations.Nullable;
 final class MessageFetcher implements Subscriber {
     private final SerialExecutor executor;
     private final QueueHandle queue;
-    private final int payloadMax;
-    private final ResponseBudget room;
+    private final int maxPayloadBytes;
+    private final ResponseBudget budget;
     private final List<FetchedEntry> fetched = new ArrayList<>();
-    private final CompletableFuture<List<FetchedEntry>> done = new CompletableFuture<>();
-    private @Nullable FetchedEntry last;
-    private BiConsumer<Message, Boolean> trace = (message, isRedelivered) -> {};
+    private final CompletableFuture<List<FetchedEntry>> result = new CompletableFuture<>();
+    private @Nullable FetchedEntry lastDelivered;
+    private BiConsumer<Message, Boolean> traceListener = (message, isRedelivered) -> {};
 
-    /** @param payloadMax number of bytes to keep of each payload */
-    MessageFetcher(SerialExecutor executor, QueueHandle queue, int payloadMax, ResponseBudget room) {
+    /** @param maxPayloadBytes number of bytes to keep of each payload */
+    MessageFetcher(SerialExecutor executor, QueueHandle queue, int maxPayloadBytes, ResponseBudget budget) {
         this.executor = executor;
         this.queue = queue;
-        this.payloadMax = payloadMax;
-        this.room = room;
+        this.maxPayloadBytes = maxPayloadBytes;
+        this.budget = budget;
     }
 
-    /** Called before {@link #take}. @param listener gets each whole message, and whether it is redelivered */
-    void traceWith(BiConsumer<Message, Boolean> listener) {
-        trace = listener;
+    /** Called before {@link #fetch}. @param listener gets each whole message, and whether it is redelivered */
+    void setTraceListener(BiConsumer<Message, Boolean> listener) {
+        traceListener = listener;
     }
 
     /** Decides whether the answer takes one more message. Called on the executor. */
     @FunctionalInterface
     interface ResponseBudget {
         /** @param bytes of the header and of the payload that is kept */
-        boolean isFor(long bytes);
+        boolean tryReserve(long bytes);
     }
 
     /**
@@ -66,8 +66,9 @@ final class MessageFetcher implements Subscriber {
             byte[] payload,
             boolean isRedelivered,
             long remaining) {
-        FetchedEntry withRemaining(long left) {
-            return new FetchedEntry(number, exchange, routingKey, header, payloadBytes, payload, isRedelivered, left);
+        FetchedEntry withRemaining(long newRemaining) {
+            return new FetchedEntry(
+                    number, exchange, routingKey, header, payloadBytes, payload, isRedelivered, newRemaining);
         }
 
         long bytes() {
@@ -79,60 +80,60 @@ final class MessageFetcher implements Subscriber {
      * Gets messages until the count is reached, the queue is empty, or there is no room. The stage fails with a refusal
      * when there is no room for the first one.
      */
-    CompletionStage<List<FetchedEntry>> take(int count, Settlement settlement) {
-        SubscriptionOptions passive = new SubscriptionOptions("control", "control", false, false, 0, true, Map.of());
-        queue.subscribe(this, passive)
-                .whenComplete((subscription, fault) -> executor.execute(() -> {
-                    if (fault != null) {
-                        done.completeExceptionally(fault);
+    CompletionStage<List<FetchedEntry>> fetch(int count, Settlement settlement) {
+        SubscriptionOptions options = new SubscriptionOptions("control", "control", false, false, 0, true, Map.of());
+        queue.subscribe(this, options)
+                .whenComplete((subscription, failure) -> executor.execute(() -> {
+                    if (failure != null) {
+                        result.completeExceptionally(failure);
                     } else {
-                        next(subscription, count, settlement);
+                        fetchNext(subscription, count, settlement);
                     }
                 }));
-        return done;
+        return result;
     }
 
-    private void next(Subscription subscription, int left, Settlement settlement) {
-        if (left == 0) {
-            end(subscription, settlement);
+    private void fetchNext(Subscription subscription, int remainingCount, Settlement settlement) {
+        if (remainingCount == 0) {
+            finish(subscription, settlement);
             return;
         }
         queue.get(subscription)
-                .whenComplete((remaining, fault) -> executor.execute(() -> {
-                    FetchedEntry got = last;
-                    last = null;
-                    if (fault != null) {
+                .whenComplete((remaining, failure) -> executor.execute(() -> {
+                    FetchedEntry message = lastDelivered;
+                    lastDelivered = null;
+                    if (failure != null) {
                         subscription.close();
-                        done.completeExceptionally(fault);
-                    } else if (remaining < 0 || got == null) {
-                        end(subscription, settlement);
-                    } else if (!room.isFor(got.bytes())) {
-                        subscription.giveBack(got.number());
-                        endWithoutRoom(subscription, settlement);
+                        result.completeExceptionally(failure);
+                    } else if (remaining < 0 || message == null) {
+                        finish(subscription, settlement);
+                    } else if (!budget.tryReserve(message.bytes())) {
+                        subscription.returnUndelivered(message.number());
+                        finishOverBudget(subscription, settlement);
                     } else {
-                        fetched.add(got.withRemaining(remaining));
-                        next(subscription, left - 1, settlement);
+                        fetched.add(message.withRemaining(remaining));
+                        fetchNext(subscription, remainingCount - 1, settlement);
                     }
                 }));
     }
 
-    private void endWithoutRoom(Subscription subscription, Settlement settlement) {
+    private void finishOverBudget(Subscription subscription, Settlement settlement) {
         if (fetched.isEmpty()) { // an empty answer would say that the queue is empty
             subscription.close();
-            done.completeExceptionally(ControlApiException.unavailable(
+            result.completeExceptionally(ControlApiException.unavailable(
                     "not enough memory for messages while other requests are in progress. Try again later"));
         } else {
-            end(subscription, settlement);
+            finish(subscription, settlement);
         }
     }
 
-    private void end(Subscription subscription, Settlement settlement) {
+    private void finish(Subscription subscription, Settlement settlement) {
         if (!fetched.isEmpty()) {
             subscription.settle(
                     fetched.get(0).number(), fetched.get(fetched.size() - 1).number(), settlement);
         }
         subscription.close();
-        done.complete(List.copyOf(fetched));
+        result.complete(List.copyOf(fetched));
     }
 
     @Override
@@ -147,21 +148,21 @@ final class MessageFetcher implements Subscriber {
 
     @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
-        trace.accept(message, isRedelivered);
+        traceListener.accept(message, isRedelivered);
         byte[] body = message.body();
-        last = new FetchedEntry(
+        lastDelivered = new FetchedEntry(
                 number,
                 message.exchange(),
                 message.routingKey(),
                 message.header(),
                 body.length,
-                body.length > payloadMax ? Arrays.copyOf(body, payloadMax) : body,
+                body.length > maxPayloadBytes ? Arrays.copyOf(body, maxPayloadBytes) : body,
                 isRedelivered,
                 0);
     }
 
     @Override
-    public void cancelled(CancelReason reason) {
-        done.complete(List.copyOf(fetched));
+    public void onCancelled(CancelReason reason) {
+        result.complete(List.copyOf(fetched));
     }
 }

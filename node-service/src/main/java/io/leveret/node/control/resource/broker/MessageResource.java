@@ -41,15 +41,15 @@ import tools.jackson.databind.JsonNode;
 
 /** Publishes and gets single messages. The aliveness test does both. */
 public final class MessageResource {
-    private static final String NOBODY = "";
+    private static final String NO_OWNER = "";
     private static final String ALIVENESS_QUEUE = "aliveness-test";
-    private static final int COUNT_MAX = 10_000;
+    private static final int MAX_COUNT = 10_000;
     /** A consumer gets the properties in one frame of at most 128 KiB, which has 20 further bytes. */
-    private static final int HEADER_BYTES_MAX = (128 << 10) - 20;
+    private static final int MAX_HEADER_BYTES = (128 << 10) - 20;
     /** An answer has fewer messages than asked for when they have more bytes, with their headers. */
-    static final int ANSWER_BYTES_MAX = 16 << 20;
+    static final int MAX_RESPONSE_BYTES = 16 << 20;
 
-    private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    private static final long MAX_FETCH_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** What a message takes besides its header and payload. */
     private static final int MESSAGE_OVERHEAD = 500;
 
@@ -64,32 +64,33 @@ public final class MessageResource {
     public void addTo(Routes routes) {
         routes.add("POST", "exchanges/{vhost}/{exchange}/publish", this::publish)
                 .add("POST", "queues/{vhost}/{queue}/get", this::fetch)
-                .add("GET", "aliveness-test/{vhost}", this::aliveness);
+                .add("GET", "aliveness-test/{vhost}", this::testAliveness);
     }
 
     private HandlerResponse publish(ControlRequest request) {
         ExchangeName exchange = ExchangeResource.name(request);
-        PermissionChecker rights = resources.rights(request);
-        rights.publish(exchange); // before the body is parsed
-        String routingKey = request.required("routing_key").asString("");
+        PermissionChecker permissions = resources.permissions(request);
+        permissions.checkPublish(exchange); // before the body is parsed
+        String routingKey = request.requiredField("routing_key").asString("");
         if (!ShortString.fits(routingKey)) {
             throw ControlApiException.badRequest("routing_key is longer than " + ShortString.BYTES_MAX + " bytes");
         }
-        String payload = request.required("payload").asString("");
-        request.required("properties");
+        String payload = request.requiredField("payload").asString("");
+        request.requiredField("properties");
         JsonNode body = request.json();
         byte[] header = JsonProperties.toBytes(body.path("properties"));
-        String tooLarge = PublishPath.sizeFault("size of the properties", header.length, HEADER_BYTES_MAX);
-        if (tooLarge != null) {
-            throw asTold(new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, tooLarge));
+        String sizeError = PublishPath.validateSize("size of the properties", header.length, MAX_HEADER_BYTES);
+        if (sizeError != null) {
+            throw toApiError(new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, sizeError));
         }
-        byte[] bytes = bytes(payload, body.path("payload_encoding").asString("string"));
+        byte[] bytes = decodePayload(payload, body.path("payload_encoding").asString("string"));
         Message message = new Message(exchange.value(), routingKey, header, bytes, JsonProperties.isPersistent(header));
         VirtualHost vhost = resources.vhost(exchange.vhost());
-        return HandlerResponse.of(publish(vhost, vhost.path(PublishSource.HTTP, rights, () -> tap(request)), message));
+        return HandlerResponse.ok(
+                publish(vhost, vhost.publishPath(PublishSource.HTTP, permissions, () -> tap(request)), message));
     }
 
-    private static byte[] bytes(String payload, String encoding) {
+    private static byte[] decodePayload(String payload, String encoding) {
         if (!encoding.equals("base64")) {
             return payload.getBytes(StandardCharsets.UTF_8);
         }
@@ -104,16 +105,16 @@ public final class MessageResource {
         RoutedMessage routed = admit(vhost, path, message, false);
         refuseIfBlocked(path);
         ConfirmAggregator confirms =
-                resources.scope().vhosts().confirms(resources.scope().executor(), false);
-        int refused = Await.result(confirms.publishAndClose(path, List.of(routed), false));
-        return routed.queues().isEmpty() ? new PublishAnswer(false, null) : new PublishAnswer(true, refused == 0);
+                resources.context().vhosts().newPublisher(resources.context().executor(), false);
+        int refusedCount = Await.result(confirms.publishAndClose(path, List.of(routed), false));
+        return routed.queues().isEmpty() ? new PublishAnswer(false, null) : new PublishAnswer(true, refusedCount == 0);
     }
 
     /** A request cannot wait for the end of an alarm: it would hold a thread, and its body. */
     static void refuseIfBlocked(PublishPath path) {
-        String blocked = path.blockedBy();
-        if (blocked != null) {
-            throw ControlApiException.unavailable("publishers are blocked: " + blocked);
+        String blockReason = path.blockedReason();
+        if (blockReason != null) {
+            throw ControlApiException.unavailable("publishers are blocked: " + blockReason);
         }
     }
 
@@ -129,53 +130,54 @@ public final class MessageResource {
             return admit(vhost, path, message, isUpToDate);
         } catch (BrokerException e) {
             if (e.kind() != BrokerException.Kind.NOT_FOUND) {
-                throw asTold(e);
+                throw toApiError(e);
             } else if (isUpToDate) {
                 throw new ControlApiException(404, "not_found", String.valueOf(e.getMessage()));
             }
-            Await.result(vhost.upToDate());
+            Await.result(vhost.catchUp());
             return admit(vhost, path, message, true);
         }
     }
 
     /** The refusal with the reply text that would close a channel. */
-    private static ControlApiException asTold(BrokerException refusal) {
-        String code = switch (refusal.kind()) {
+    private static ControlApiException toApiError(BrokerException exception) {
+        String code = switch (exception.kind()) {
             case NOT_FOUND -> "404 NOT_FOUND";
             case ACCESS_REFUSED -> "403 ACCESS_REFUSED";
             case RESOURCE_LOCKED -> "405 RESOURCE_LOCKED";
             case RESOURCE_ERROR -> "506 RESOURCE_ERROR";
             default -> "406 PRECONDITION_FAILED";
         };
-        return ControlApiException.badRequest(code + " - " + refusal.getMessage());
+        return ControlApiException.badRequest(code + " - " + exception.getMessage());
     }
 
     private HandlerResponse fetch(ControlRequest request) {
         QueueName queue = QueueResource.name(request);
-        resources.rights(request).readQueue(queue);
-        FetchRequest asked = request.json(FetchRequest.class);
-        if (asked.count() < 0 || asked.count() > COUNT_MAX) {
-            throw ControlApiException.badRequest("count must be from 0 to " + COUNT_MAX);
+        resources.permissions(request).checkReadQueue(queue);
+        FetchRequest fetchRequest = request.json(FetchRequest.class);
+        if (fetchRequest.count() < 0 || fetchRequest.count() > MAX_COUNT) {
+            throw ControlApiException.badRequest("count must be from 0 to " + MAX_COUNT);
         }
         QueueHandle handle = Await.result(resources
                 .vhost(queue.vhost())
-                .openQueue(queue.value(), NOBODY)
-                .exceptionallyCompose(fault -> CompletableFuture.failedFuture(asTold(queue, fault))));
-        Integer truncate = asked.truncate();
+                .openQueue(queue.value(), NO_OWNER)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(toApiError(queue, failure))));
+        Integer truncate = fetchRequest.truncate();
         MessageFetcher fetch = new MessageFetcher(
-                resources.scope().executor(),
+                resources.context().executor(),
                 handle,
-                truncate == null ? ANSWER_BYTES_MAX : Math.min(ANSWER_BYTES_MAX, Math.max(0, truncate)),
+                truncate == null ? MAX_RESPONSE_BYTES : Math.min(MAX_RESPONSE_BYTES, Math.max(0, truncate)),
                 new SizeAndTimeBudget(request.memory(), clock));
         Firehose firehose = resources.vhost(queue.vhost()).firehose();
-        if (firehose.isOn()) {
-            Firehose.TraceContext tap = tap(request);
-            fetch.traceWith((message, isRedelivered) -> firehose.delivered(tap, message, queue.value(), isRedelivered));
+        if (firehose.isEnabled()) {
+            Firehose.TraceContext traceContext = tap(request);
+            fetch.setTraceListener((message, isRedelivered) ->
+                    firehose.traceDelivery(traceContext, message, queue.value(), isRedelivered));
         }
         List<MessageFetcher.FetchedEntry> fetched =
-                Await.result(fetch.take(asked.count(), settlement(String.valueOf(asked.ackMode()))));
-        return HandlerResponse.of(
-                fetched.stream().map(each -> view(each, asked)).toList());
+                Await.result(fetch.fetch(fetchRequest.count(), settlement(String.valueOf(fetchRequest.ackMode()))));
+        return HandlerResponse.ok(
+                fetched.stream().map(entry -> view(entry, fetchRequest)).toList());
     }
 
     /** Always takes the first message, if other requests leave memory for it: else nobody could get it. */
@@ -192,22 +194,22 @@ public final class MessageResource {
         }
 
         @Override
-        public boolean isFor(long more) {
+        public boolean tryReserve(long messageBytes) {
             boolean isFirst = bytes == 0;
-            bytes += more + MESSAGE_OVERHEAD;
-            boolean isWithin = bytes <= ANSWER_BYTES_MAX && clock.nanoTime() - startNanos <= ANSWER_NANOS_MAX;
-            return (isFirst || isWithin) && memory.take(more + MESSAGE_OVERHEAD);
+            bytes += messageBytes + MESSAGE_OVERHEAD;
+            boolean isWithinLimits = bytes <= MAX_RESPONSE_BYTES && clock.nanoTime() - startNanos <= MAX_FETCH_NANOS;
+            return (isFirst || isWithinLimits) && memory.tryReserve(messageBytes + MESSAGE_OVERHEAD);
         }
     }
 
-    private static Throwable asTold(QueueName queue, Throwable fault) {
-        Throwable cause = Causes.unwrap(fault);
-        if (!(cause instanceof BrokerException refusal)) {
+    private static Throwable toApiError(QueueName queue, Throwable failure) {
+        Throwable cause = Causes.unwrap(failure);
+        if (!(cause instanceof BrokerException exception)) {
             return cause;
         }
-        return refusal.kind() == BrokerException.Kind.NOT_FOUND
+        return exception.kind() == BrokerException.Kind.NOT_FOUND
                 ? new ControlApiException(404, "not_found", "NOT_FOUND - no queue " + queue)
-                : asTold(refusal);
+                : toApiError(exception);
     }
 
     private static Settlement settlement(String mode) {
@@ -219,11 +221,12 @@ public final class MessageResource {
         };
     }
 
-    private static FetchedMessage view(MessageFetcher.FetchedEntry fetched, FetchRequest asked) {
-        byte[] shown = fetched.payload();
-        String text = asked.encoding().equals("auto") ? new String(shown, StandardCharsets.UTF_8) : "";
-        boolean isText = asked.encoding().equals("auto") && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), shown);
-        Map<String, Object> properties = JsonProperties.of(fetched.header());
+    private static FetchedMessage view(MessageFetcher.FetchedEntry fetched, FetchRequest fetchRequest) {
+        byte[] payload = fetched.payload();
+        String text = fetchRequest.encoding().equals("auto") ? new String(payload, StandardCharsets.UTF_8) : "";
+        boolean isText =
+                fetchRequest.encoding().equals("auto") && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), payload);
+        Map<String, Object> properties = JsonProperties.toMap(fetched.header());
         return new FetchedMessage(
                 fetched.payloadBytes(),
                 fetched.isRedelivered(),
@@ -231,38 +234,38 @@ public final class MessageResource {
                 fetched.routingKey(),
                 fetched.remaining(),
                 properties.isEmpty() ? List.of() : properties,
-                isText ? text : Base64.getEncoder().encodeToString(shown),
+                isText ? text : Base64.getEncoder().encodeToString(payload),
                 isText ? "string" : "base64");
     }
 
-    private HandlerResponse aliveness(ControlRequest request) {
+    private HandlerResponse testAliveness(ControlRequest request) {
         VhostName name = request.vhost();
         if (resources.cluster().image().definitions().vhost(name) == null) {
             throw ControlApiException.notFound();
         }
         QueueName queue = new QueueName(name, ALIVENESS_QUEUE);
-        PermissionChecker rights = resources.rights(request);
-        rights.declareQueue(queue, Map.of());
-        rights.publish(new ExchangeName(name, "")).check(ALIVENESS_QUEUE);
-        rights.readQueue(queue);
+        PermissionChecker permissions = resources.permissions(request);
+        permissions.checkDeclareQueue(queue, Map.of());
+        permissions.checkPublish(new ExchangeName(name, "")).check(ALIVENESS_QUEUE);
+        permissions.checkReadQueue(queue);
         VirtualHost vhost = resources.vhost(name);
-        PublishPath path = vhost.path(PublishSource.HTTP, rights, () -> tap(request));
-        String blocked = path.blockedBy();
-        if (blocked != null) {
+        PublishPath path = vhost.publishPath(PublishSource.HTTP, permissions, () -> tap(request));
+        String blockReason = path.blockedReason();
+        if (blockReason != null) {
             return new HandlerResponse(
-                    503, Map.of("status", "failed", "reason", "publishers are blocked: " + blocked), Map.of());
+                    503, Map.of("status", "failed", "reason", "publishers are blocked: " + blockReason), Map.of());
         }
         Await.result(vhost.declareQueue(
-                new QueueDeclaration(ALIVENESS_QUEUE, false, false, false, false, Map.of()), NOBODY));
+                new QueueDeclaration(ALIVENESS_QUEUE, false, false, false, false, Map.of()), NO_OWNER));
         byte[] body = "test_message".getBytes(StandardCharsets.UTF_8);
-        PublishAnswer published =
+        PublishAnswer publishResult =
                 publish(vhost, path, new Message("", ALIVENESS_QUEUE, JsonProperties.none(), body, false));
-        QueueHandle handle = Await.result(vhost.openQueue(ALIVENESS_QUEUE, NOBODY));
+        QueueHandle handle = Await.result(vhost.openQueue(ALIVENESS_QUEUE, NO_OWNER));
         List<MessageFetcher.FetchedEntry> fetched = Await.result(
-                new MessageFetcher(resources.scope().executor(), handle, 0, bytes -> true).take(1, Settlement.ACK));
-        boolean isAlive = Boolean.TRUE.equals(published.isConfirmed()) && !fetched.isEmpty();
+                new MessageFetcher(resources.context().executor(), handle, 0, bytes -> true).fetch(1, Settlement.ACK));
+        boolean isAlive = Boolean.TRUE.equals(publishResult.isConfirmed()) && !fetched.isEmpty();
         return isAlive
-                ? HandlerResponse.of(Map.of("status", "ok"))
+                ? HandlerResponse.ok(Map.of("status", "ok"))
                 : new HandlerResponse(
                         503,
                         Map.of("status", "failed", "reason", "the test message was published, but not received"),

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Moves, dead-letters and requeues the messages of a queue: see docs/operating/management-ui.md. */
 public final class MoveResource {
-    private static final String NOBODY = "";
+    private static final String NO_OWNER = "";
     private static final String AUTHOR = "author";
     private static final List<String> ACTIONS = List.of(MoveRequest.MOVE, MoveRequest.DEAD_LETTER, MoveRequest.REQUEUE);
 
@@ -54,63 +54,66 @@ public final class MoveResource {
                 .add(
                         "GET",
                         "queues/{vhost}/{queue}/moves",
-                        request -> HandlerResponse.of(all(request, new RequestForwarder(resources.cluster()))))
+                        request -> HandlerResponse.ok(listMoves(request, new RequestForwarder(resources.cluster()))))
                 .add("DELETE", "queues/{vhost}/{queue}/moves", this::cancel)
                 .add(
                         "GET",
                         "node/moves/{vhost}/{queue}",
-                        request -> HandlerResponse.of(resources.scope().moves().from(readable(request))))
-                .add("DELETE", "node/moves/{vhost}/{queue}", this::cancelHere);
+                        request -> HandlerResponse.ok(
+                                resources.context().moves().movesFrom(requireReadableQueue(request))))
+                .add("DELETE", "node/moves/{vhost}/{queue}", this::cancelLocally);
     }
 
-    private QueueName readable(ControlRequest request) {
+    private QueueName requireReadableQueue(ControlRequest request) {
         QueueName name = QueueResource.name(request);
-        resources.rights(request).readQueue(name);
+        resources.permissions(request).checkReadQueue(name);
         return name;
     }
 
     private HandlerResponse start(ControlRequest request) {
-        QueueName name = readable(request);
+        QueueName name = requireReadableQueue(request);
         String action = request.json().path("action").asString("");
         if (!ACTIONS.contains(action)) {
             throw ControlApiException.badRequest(Values.invalid("action", action, "one of " + ACTIONS));
         }
-        MoveRequest asked = request.json(MoveRequest.class);
+        MoveRequest moveRequest = request.json(MoveRequest.class);
         Login author = author(request);
-        checkRights(resources.rightsOf(author), name, asked);
-        RequestForwarder nodes = new RequestForwarder(resources.cluster());
-        QueuePlacement queue = nodes.queue(name);
-        String fault = fault(asked, name, nodes.image());
-        if (fault != null) {
-            throw ControlApiException.badRequest(fault);
+        checkPermissions(resources.permissionsOf(author), name, moveRequest);
+        RequestForwarder forwarder = new RequestForwarder(resources.cluster());
+        QueuePlacement queue = forwarder.requireQueue(name);
+        String error = validate(moveRequest, name, forwarder.image());
+        if (error != null) {
+            throw ControlApiException.badRequest(error);
         }
-        String path = PercentEncoding.path("queues", request.part("vhost"), request.part("queue"), "moves")
+        String path = PercentEncoding.path("queues", request.pathParam("vhost"), request.pathParam("queue"), "moves")
                 + (author == null
                         ? ""
                         : "?" + AUTHOR + "="
-                                + PercentEncoding.encode(resources.tickets().caller(author)));
-        return nodes.at(nodes.leader(queue), request, path, () -> startHere(queue, asked, author));
+                                + PercentEncoding.encode(resources.tickets().encodeCaller(author)));
+        return forwarder.handleOrForward(
+                forwarder.requireLeader(queue), request, path, () -> startLocally(queue, moveRequest, author));
     }
 
     /** A node hands a request over as the operator, and names the user in the query. */
     private @Nullable Login author(ControlRequest request) {
-        String named = request.query().get(AUTHOR);
-        return request.login() != null || named == null
+        String encodedAuthor = request.query().get(AUTHOR);
+        return request.login() != null || encodedAuthor == null
                 ? request.login()
-                : resources.tickets().login(named);
+                : resources.tickets().decodeCaller(encodedAuthor);
     }
 
-    private static void checkRights(PermissionChecker rights, QueueName source, MoveRequest asked) {
-        rights.readQueue(source);
+    private static void checkPermissions(PermissionChecker permissions, QueueName source, MoveRequest moveRequest) {
+        permissions.checkReadQueue(source);
         // Every reader may send messages to the dead-letter exchange, by rejecting them.
-        if (asked.destination() != null || !asked.action().equals(MoveRequest.DEAD_LETTER)) {
-            rights.publish(new ExchangeName(source.vhost(), ""));
+        if (moveRequest.destination() != null || !moveRequest.action().equals(MoveRequest.DEAD_LETTER)) {
+            permissions.checkPublish(new ExchangeName(source.vhost(), ""));
         }
     }
 
-    private static @Nullable String refusal(PermissionChecker rights, QueueName source, MoveRequest asked) {
+    private static @Nullable String permissionError(
+            PermissionChecker permissions, QueueName source, MoveRequest moveRequest) {
         try {
-            checkRights(rights, source, asked);
+            checkPermissions(permissions, source, moveRequest);
             return null;
         } catch (AccessRefusedException e) {
             return e.getMessage();
@@ -119,18 +122,18 @@ public final class MoveResource {
         }
     }
 
-    private static @Nullable String fault(MoveRequest asked, QueueName source, ClusterImage image) {
-        Integer count = asked.count();
-        String destination = asked.destination();
+    private static @Nullable String validate(MoveRequest moveRequest, QueueName source, ClusterImage image) {
+        Integer count = moveRequest.count();
+        String destination = moveRequest.destination();
         if (count != null && count < 1) {
             return "the count must be 1 or more. Leave it out to move all ready messages";
         }
-        if (asked.action().equals(MoveRequest.REQUEUE)) {
+        if (moveRequest.action().equals(MoveRequest.REQUEUE)) {
             return destination == null
                     ? null
                     : "requeue takes no destination, because each dead letter names its queue";
         }
-        if (destination == null && asked.action().equals(MoveRequest.MOVE)) {
+        if (destination == null && moveRequest.action().equals(MoveRequest.MOVE)) {
             return "a destination queue is required";
         }
         if (destination == null) {
@@ -154,54 +157,61 @@ public final class MoveResource {
 
     private static boolean isDeadLettering(QueueName name, ClusterImage image) {
         QueueDefinition queue = Objects.requireNonNull(image.definitions().queue(name));
-        EffectivePolicy policy = ClusterView.policies(image, name.vhost()).forQueue(queue);
-        return QueueSettings.of(queue.arguments(), policy.definition()).isDeadLettering();
+        EffectivePolicy policy = ClusterView.policyMatcher(image, name.vhost()).forQueue(queue);
+        return QueueSettings.of(queue.arguments(), policy.definition()).hasDeadLetterExchange();
     }
 
-    private HandlerResponse startHere(QueuePlacement queue, MoveRequest asked, @Nullable Login author) {
-        ControlContext scope = resources.scope();
-        PermissionChecker rights = author == null
-                ? resources.rightsOf(null)
-                : scope.authenticator().rightsOf(author);
+    private HandlerResponse startLocally(QueuePlacement queue, MoveRequest moveRequest, @Nullable Login author) {
+        ControlContext context = resources.context();
+        PermissionChecker permissions = author == null
+                ? resources.permissionsOf(null)
+                : context.authenticator().checkerFor(author);
         VirtualHost vhost = resources.vhost(queue.queue().vhost());
-        QueueHandle source = Await.result(vhost.openQueue(queue.queue().value(), NOBODY));
+        QueueHandle source = Await.result(vhost.openQueue(queue.queue().value(), NO_OWNER));
         long ready = Await.result(source.counts()).ready();
-        SerialExecutor loop = Objects.requireNonNullElse(scope.replicas().loop(queue), scope.executor());
+        SerialExecutor loop = Objects.requireNonNullElse(context.replicas().eventLoop(queue), context.executor());
         try {
-            MoveView move =
-                    scope.moves().start(vhost, source, asked, ready, loop, () -> refusal(rights, queue.queue(), asked));
+            MoveView move = context.moves()
+                    .start(
+                            vhost,
+                            source,
+                            moveRequest,
+                            ready,
+                            loop,
+                            () -> permissionError(permissions, queue.queue(), moveRequest));
             return new HandlerResponse(201, move, Map.of());
-        } catch (BrokerException busy) {
-            throw ControlApiException.badRequest(String.valueOf(busy.getMessage()));
+        } catch (BrokerException e) {
+            throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
         }
     }
 
     /** Asks every node, because a move stays on its node when the leader moves away. The newest comes first. */
-    private List<MoveView> all(ControlRequest request, RequestForwarder nodes) {
-        QueueName name = nodes.queue(readable(request)).queue();
-        List<MoveView> all = resources
+    private List<MoveView> listMoves(ControlRequest request, RequestForwarder forwarder) {
+        QueueName name = forwarder.requireQueue(requireReadableQueue(request)).queue();
+        List<MoveView> moves = resources
                 .cluster()
-                .ofAllNodes(resources.scope().moves().from(name), localPath(request), MoveView.class);
-        all.sort(Comparator.comparingLong(MoveView::startedAtMillis).reversed());
-        return all;
+                .collectFromAllNodes(resources.context().moves().movesFrom(name), localPath(request), MoveView.class);
+        moves.sort(Comparator.comparingLong(MoveView::startedAtMillis).reversed());
+        return moves;
     }
 
     private HandlerResponse cancel(ControlRequest request) {
-        RequestForwarder nodes = new RequestForwarder(resources.cluster());
-        for (MoveView each : all(request, nodes)) {
-            if (!each.hasEnded()) {
-                nodes.at(new NodeName(each.node()), request, localPath(request), () -> cancelHere(request));
+        RequestForwarder forwarder = new RequestForwarder(resources.cluster());
+        for (MoveView move : listMoves(request, forwarder)) {
+            if (!move.hasEnded()) {
+                forwarder.handleOrForward(
+                        new NodeName(move.node()), request, localPath(request), () -> cancelLocally(request));
             }
         }
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 
-    private HandlerResponse cancelHere(ControlRequest request) {
-        resources.scope().moves().cancel(readable(request));
-        return HandlerResponse.done();
+    private HandlerResponse cancelLocally(ControlRequest request) {
+        resources.context().moves().cancel(requireReadableQueue(request));
+        return HandlerResponse.noContent();
     }
 
     private static String localPath(ControlRequest request) {
-        return PercentEncoding.path("node", "moves", request.part("vhost"), request.part("queue"));
+        return PercentEncoding.path("node", "moves", request.pathParam("vhost"), request.pathParam("queue"));
     }
 }

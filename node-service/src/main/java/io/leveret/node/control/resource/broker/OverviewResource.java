@@ -52,7 +52,7 @@ public final class OverviewResource {
 
     public void addTo(Routes routes) {
         routes.add("GET", "overview", this::overview)
-                .add("GET", "nodes", request -> HandlerResponse.of(nodes(request)))
+                .add("GET", "nodes", request -> HandlerResponse.ok(nodes(request)))
                 .add("GET", "nodes/{node}", this::node);
     }
 
@@ -61,38 +61,46 @@ public final class OverviewResource {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         DefinitionsImage definitions = image.definitions();
-        PermissionChecker rights = resources.rightsInCluster(request);
-        boolean isPlain = request.flag("disable_stats");
-        Selection all = Selection.ALL.withSamples(request);
+        PermissionChecker permissions = resources.clusterPermissions(request);
+        boolean isStatsDisabled = request.flag("disable_stats");
+        Selection clusterSelection = Selection.ALL.withSamples(request);
         if (request.login() == null
-                || rights.tags().contains(UserDefinition.MONITORING)
-                || rights.tags().contains(UserDefinition.ADMINISTRATOR)) {
-            List<NodeReport> reports = isPlain
+                || permissions.tags().contains(UserDefinition.MONITORING)
+                || permissions.tags().contains(UserDefinition.ADMINISTRATOR)) {
+            List<NodeReport> reports = isStatsDisabled
                     ? List.of()
-                    : cluster.reports(ClusterView.recentIfAllowed(request, Part.TOTALS, Part.NODE), all);
-            return HandlerResponse.of(
-                    overview(image, definitions.vhosts().keySet(), Totals.sum(reports), reports, isPlain));
+                    : cluster.reports(ClusterView.recentIfAllowed(request, Part.TOTALS, Part.NODE), clusterSelection);
+            return HandlerResponse.ok(
+                    overview(image, definitions.vhosts().keySet(), Totals.sum(reports), reports, isStatsDisabled));
         }
-        List<VhostName> own = rights.enterable(definitions.vhosts().keySet());
+        List<VhostName> userVhosts =
+                permissions.accessibleVhosts(definitions.vhosts().keySet());
         Set<Part> parts = ClusterView.recentIfAllowed(
                 request, Part.QUEUES, Part.BY_VHOST, Part.CONNECTIONS, Part.CHANNELS, Part.NODE);
-        List<NodeReport> reports = isPlain ? List.of() : cluster.reports(parts, ofVhosts(all, own, image, request));
-        Set<String> names = own.stream().map(VhostName::value).collect(Collectors.toSet());
-        return HandlerResponse.of(
-                overview(image, own, Totals.seenBy(request.author(), names::contains, reports), reports, isPlain));
+        List<NodeReport> reports = isStatsDisabled
+                ? List.of()
+                : cluster.reports(parts, selectVhosts(clusterSelection, userVhosts, image, request));
+        Set<String> names = userVhosts.stream().map(VhostName::value).collect(Collectors.toSet());
+        return HandlerResponse.ok(overview(
+                image,
+                userVhosts,
+                Totals.visibleTo(request.author(), names::contains, reports),
+                reports,
+                isStatsDisabled));
     }
 
     /** Samples are computed queue by queue. A page asks for them at each refresh, so it gets none for too many queues. */
-    private static Selection ofVhosts(Selection all, List<VhostName> own, ClusterImage image, ControlRequest request) {
-        if (all.windows().isEmpty()) {
-            return all;
+    private static Selection selectVhosts(
+            Selection clusterSelection, List<VhostName> userVhosts, ClusterImage image, ControlRequest request) {
+        if (clusterSelection.windows().isEmpty()) {
+            return clusterSelection;
         }
-        VhostName only = own.size() == 1 ? own.get(0) : null;
-        Selection selection = new Selection(only, null, all.windows());
-        int queues = only == null
+        VhostName singleVhost = userVhosts.size() == 1 ? userVhosts.get(0) : null;
+        Selection selection = new Selection(singleVhost, null, clusterSelection.windows());
+        int queueCount = singleVhost == null
                 ? image.placements().size()
-                : image.placements(only).size();
-        return request.flag("recent") ? selection.withSamples(request, queues) : selection;
+                : image.placements(singleVhost).size();
+        return request.flag("recent") ? selection.withSamples(request, queueCount) : selection;
     }
 
     private OverviewView overview(
@@ -100,9 +108,9 @@ public final class OverviewResource {
             Collection<VhostName> vhosts,
             NodeTotals totals,
             List<NodeReport> reports,
-            boolean isPlain) {
+            boolean isStatsDisabled) {
         ClusterView cluster = resources.cluster();
-        ControlContext scope = cluster.scope();
+        ControlContext context = cluster.context();
         return new OverviewView(
                 RabbitMq.VERSION,
                 "basic",
@@ -114,7 +122,7 @@ public final class OverviewResource {
                         "detailed",
                         List.of(600)),
                 LocalStatistics.EXCHANGE_TYPES,
-                scope.version(),
+                context.version(),
                 PRODUCT,
                 RabbitMq.VERSION,
                 ParameterResource.clusterName(image.definitions()),
@@ -138,17 +146,17 @@ public final class OverviewResource {
                                 .sum(),
                         totals.consumers()),
                 0,
-                scope.store().localNode().value(),
-                isPlain ? List.of() : listeners(cluster),
+                context.store().localNode().value(),
+                isStatsDisabled ? List.of() : listeners(cluster),
                 List.of());
     }
 
-    static <T> List<T> all(List<NodeReport> reports, Function<NodeReport, @Nullable List<T>> part) {
+    static <T> List<T> flatten(List<NodeReport> reports, Function<NodeReport, @Nullable List<T>> extractor) {
         List<T> list = new ArrayList<>();
         for (NodeReport report : reports) {
-            List<T> some = part.apply(report);
-            if (some != null) {
-                list.addAll(some);
+            List<T> items = extractor.apply(report);
+            if (items != null) {
+                list.addAll(items);
             }
         }
         return list;
@@ -157,9 +165,9 @@ public final class OverviewResource {
     private static @Nullable CounterSet churn(List<NodeReport> reports) {
         CounterSet sum = null;
         for (NodeReport report : reports) {
-            CounterSet each = report.churn();
-            if (each != null) {
-                sum = sum == null ? each : sum.plus(each);
+            CounterSet set = report.churn();
+            if (set != null) {
+                sum = sum == null ? set : sum.plus(set);
             }
         }
         return sum;
@@ -167,7 +175,8 @@ public final class OverviewResource {
 
     /** The listeners of the nodes that answer. */
     public static List<ListenerView> listeners(ClusterView cluster) {
-        return cluster.ofAllNodes(cluster.scope().listeners().open(), "/node/listeners", ListenerView.class);
+        return cluster.collectFromAllNodes(
+                cluster.context().listeners().openListeners(), "/node/listeners", ListenerView.class);
     }
 
     private List<NodeView> nodes(ControlRequest request) {
@@ -177,7 +186,7 @@ public final class OverviewResource {
         List<NodeReport> responses =
                 cluster.reports(Set.of(Part.NODE, Part.SET_ASIDE), Selection.ALL.withSamples(request));
         responses.forEach(report -> reports.put(report.node(), report));
-        Connectivity connectivity = new ConnectivityReader(cluster, image).from(responses);
+        Connectivity connectivity = new ConnectivityReader(cluster, image).fromReports(responses);
         List<NodeView> list = new ArrayList<>();
         for (ClusterNode node : image.nodes().values()) {
             list.add(view(node, reports.get(node.name().value()), image.load(node.name()), connectivity));
@@ -186,9 +195,9 @@ public final class OverviewResource {
     }
 
     private NodeView view(ClusterNode node, @Nullable NodeReport report, NodeLoad load, Connectivity connectivity) {
-        ControlContext scope = resources.scope();
-        boolean isSelf = node.name().equals(scope.store().localNode());
-        NodeFigures figures = report == null ? null : report.figures();
+        ControlContext context = resources.context();
+        boolean isSelf = node.name().equals(context.store().localNode());
+        NodeFigures stats = report == null ? null : report.figures();
         return new NodeView(
                 node.name().value(),
                 "disc",
@@ -196,17 +205,17 @@ public final class OverviewResource {
                 connectivity.partitionedFrom(node.name()).stream()
                         .map(NodeName::value)
                         .toList(),
-                figures,
+                stats,
                 node.role(),
-                scope.store().cluster().zone(node.name()),
+                context.store().cluster().zone(node.name()),
                 report == null ? null : report.version(),
-                node.name().equals(scope.store().raftLeader()),
+                node.name().equals(context.store().raftLeader()),
                 report != null && report.isPaused(),
                 load.leaders(),
                 load.replicas() - load.leaders(),
                 report == null ? null : counters(report),
                 report == null ? null : report.memory(),
-                scope.store().cluster().isDraining(node.name()),
+                context.store().cluster().isDraining(node.name()),
                 isSelf ? SetAsideResource.summary(resources) : report == null ? null : report.setAside());
     }
 
@@ -217,8 +226,8 @@ public final class OverviewResource {
     }
 
     private HandlerResponse node(ControlRequest request) {
-        return HandlerResponse.of(nodes(request).stream()
-                .filter(node -> node.name().equals(request.part("node")))
+        return HandlerResponse.ok(nodes(request).stream()
+                .filter(node -> node.name().equals(request.pathParam("node")))
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound));
     }

@@ -27,29 +27,29 @@ import org.jspecify.annotations.Nullable;
  * without asking, and the backend's answers for what the parameter names. Blocks while it asks.
  */
 final class ParameterGrant {
-    private static final Glob GENERATED = new Glob(List.of("amq.gen-", ""));
-    private static final String A_GENERATED_NAME = "amq.gen-AAAAAAAAAAAAAAAAAAAAAA";
+    private static final Glob SERVER_NAMED_QUEUES = new Glob(List.of("amq.gen-", ""));
+    private static final String SAMPLE_SERVER_NAMED_QUEUE = "amq.gen-AAAAAAAAAAAAAAAAAAAAAA";
     /** Who may use this key counts as allowed to use all. */
     private static final String ALL_KEYS = "#";
     /** Of each kind, since each name costs several requests. */
-    private static final int NAMES_MAX = 20;
+    private static final int MAX_NAMES = 20;
 
-    private final PermissionChecker rights;
+    private final PermissionChecker permissions;
     private final Set<String> queues = new TreeSet<>();
     private final Set<String> exchanges = new TreeSet<>(Set.of(""));
     private final Set<String> keys = new TreeSet<>();
     private final List<String> scopes = new ArrayList<>();
-    private boolean namesGeneratedQueue;
+    private boolean hasServerNamedQueue;
 
-    private ParameterGrant(PermissionChecker rights) {
-        this.rights = rights;
+    private ParameterGrant(PermissionChecker permissions) {
+        this.permissions = permissions;
     }
 
     /** @param parameter is valid */
-    static List<String> scopes(ParameterDefinition parameter, PermissionChecker rights) {
-        ParameterGrant grant = new ParameterGrant(rights);
-        grant.findNames("", parameter.value());
-        rights.enterable(vhosts(parameter)).forEach(grant::add);
+    static List<String> scopes(ParameterDefinition parameter, PermissionChecker permissions) {
+        ParameterGrant grant = new ParameterGrant(permissions);
+        grant.collectNames("", parameter.value());
+        permissions.accessibleVhosts(vhosts(parameter)).forEach(grant::addVhostScopes);
         return grant.scopes.stream().distinct().toList();
     }
 
@@ -57,9 +57,9 @@ final class ParameterGrant {
         Set<VhostName> vhosts = new TreeSet<>(Set.of(parameter.vhost()));
         if (parameter.component().equals(ShovelReader.COMPONENT)) {
             ShovelDefinition shovel = Objects.requireNonNull(ShovelReader.read(parameter));
-            Stream.concat(shovel.from().addresses().stream(), shovel.to().addresses().stream())
+            Stream.concat(shovel.source().addresses().stream(), shovel.target().addresses().stream())
                     .filter(BrokerAddress::isLocal)
-                    .forEach(each -> vhosts.add(each.localVhost()));
+                    .forEach(address -> vhosts.add(address.localVhost()));
         } else if (parameter.component().equals(UpstreamReader.UPSTREAM)) {
             vhosts.addAll(UpstreamReader.localVhosts(parameter));
         }
@@ -67,33 +67,33 @@ final class ParameterGrant {
     }
 
     /** Such as {@code src-queue}, {@code x-dead-letter-exchange} and {@code dest-exchange-key}. */
-    private void findNames(String key, Object value) {
+    private void collectNames(String key, Object value) {
         if (value instanceof Map<?, ?> map) {
-            map.forEach((member, each) -> findNames(String.valueOf(member), Objects.requireNonNullElse(each, 0)));
+            map.forEach((field, each) -> collectNames(String.valueOf(field), Objects.requireNonNullElse(each, 0)));
         } else if (value instanceof List<?> list) {
-            list.forEach(each -> findNames(key, Objects.requireNonNullElse(each, 0)));
+            list.forEach(each -> collectNames(key, Objects.requireNonNullElse(each, 0)));
         } else if (value instanceof String name && ShortString.fits(name)) {
-            namesGeneratedQueue |= GENERATED.matches(name);
-            Map.of("queue", queues, "exchange", exchanges, "exchange-key", keys).forEach((ending, names) -> {
-                if (key.endsWith(ending) && names.size() < NAMES_MAX) {
+            hasServerNamedQueue |= SERVER_NAMED_QUEUES.matches(name);
+            Map.of("queue", queues, "exchange", exchanges, "exchange-key", keys).forEach((suffix, names) -> {
+                if (key.endsWith(suffix) && names.size() < MAX_NAMES) {
                     names.add(name);
                 }
             });
         }
     }
 
-    private void add(VhostName vhost) {
-        Glob here = Glob.literal(vhost.value());
-        scopes.add(new Scope(Permission.READ, here, Glob.literal(""), null).toString()); // opens only the vhost
-        rights.scopesIn(vhost).forEach(each -> scopes.add(each.toString()));
-        if (rights.hasOnlyScopes()) {
+    private void addVhostScopes(VhostName vhost) {
+        Glob vhostGlob = Glob.literal(vhost.value());
+        scopes.add(new Scope(Permission.READ, vhostGlob, Glob.literal(""), null).toString()); // opens only the vhost
+        permissions.scopesIn(vhost).forEach(scope -> scopes.add(scope.toString()));
+        if (permissions.hasOnlyScopes()) {
             return;
         }
         for (Permission permission : Permission.values()) {
-            if (!namesGeneratedQueue) {
+            if (!hasServerNamedQueue) {
                 addIfAllowed(
-                        AccessCheck.resource(AccessCheck.Kind.QUEUE, vhost, A_GENERATED_NAME, permission),
-                        GENERATED,
+                        AccessCheck.resource(AccessCheck.Kind.QUEUE, vhost, SAMPLE_SERVER_NAMED_QUEUE, permission),
+                        SERVER_NAMED_QUEUES,
                         null);
             }
             for (String each : queues) {
@@ -107,9 +107,9 @@ final class ParameterGrant {
     }
 
     private void addExchange(VhostName vhost, String exchange, Permission permission) {
-        AccessCheck question = AccessCheck.resource(AccessCheck.Kind.EXCHANGE, vhost, exchange, permission);
-        Glob name = Glob.literal(question.name());
-        if (addIfAllowed(question, name, null)
+        AccessCheck check = AccessCheck.resource(AccessCheck.Kind.EXCHANGE, vhost, exchange, permission);
+        Glob name = Glob.literal(check.name());
+        if (addIfAllowed(check, name, null)
                 && permission != Permission.CONFIGURE
                 && !exchange.isEmpty()
                 && !addIfAllowed(AccessCheck.topic(vhost, exchange, permission, ALL_KEYS), name, Glob.ANY)) {
@@ -118,12 +118,11 @@ final class ParameterGrant {
         }
     }
 
-    private boolean addIfAllowed(AccessCheck question, Glob name, @Nullable Glob key) {
-        if (!rights.allows(question)) {
+    private boolean addIfAllowed(AccessCheck check, Glob name, @Nullable Glob key) {
+        if (!permissions.allows(check)) {
             return false;
         }
-        Scope scope =
-                new Scope(question.permission(), Glob.literal(question.vhost().value()), name, key);
-        return scopes.add(StoredGrantAuthorizer.onlyFor(question.kind(), scope));
+        Scope scope = new Scope(check.permission(), Glob.literal(check.vhost().value()), name, key);
+        return scopes.add(StoredGrantAuthorizer.formatForKind(check.kind(), scope));
     }
 }

@@ -23,28 +23,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParameterPermissions {
     /** The route for the name is for administrators, and tools tell clusters apart by the id. */
-    private static final Set<String> GLOBALS_OF_ADMINISTRATORS =
+    private static final Set<String> ADMIN_ONLY_GLOBALS =
             Set.of(DefinitionsImage.CLUSTER_NAME, BootstrapDefinitions.CLUSTER_ID);
 
-    private final BridgePermissions rights;
-    private final PermissionChecker user;
+    private final BridgePermissions bridgePermissions;
+    private final PermissionChecker userPermissions;
 
-    /** @param user who asks */
-    ParameterPermissions(Permissions permissions, PermissionChecker user) {
-        this.rights = new BridgePermissions(permissions);
-        this.user = user;
+    /** @param userPermissions who asks */
+    ParameterPermissions(Permissions permissions, PermissionChecker userPermissions) {
+        this.bridgePermissions = new BridgePermissions(permissions);
+        this.userPermissions = userPermissions;
     }
 
     void checkGlobal(String name) {
-        if (GLOBALS_OF_ADMINISTRATORS.contains(name)) {
-            user.administer("global parameter '" + name + "'");
+        if (ADMIN_ONLY_GLOBALS.contains(name)) {
+            userPermissions.checkAdministrator("global parameter '" + name + "'");
         }
     }
 
     /** For setting, replacing and deleting this parameter. */
     void checkChange(@Nullable ParameterDefinition parameter) {
         if (parameter != null && ParameterDefinition.isForAdministrators(parameter.component(), parameter.value())) {
-            user.administer(parameter.component() + " '" + parameter.name() + "'");
+            userPermissions.checkAdministrator(parameter.component() + " '" + parameter.name() + "'");
         }
     }
 
@@ -52,46 +52,49 @@ final class ParameterPermissions {
      * The parameter to store. To pause or resume a shovel, or to send the same value again, does not lend it the rights
      * of who does that. Only the operator takes a parameter over by setting its value again, and an external author renews its grant so.
      *
-     * @param asked is valid, and has the user as its creator
+     * @param requested is valid, and has the user as its creator
      */
-    ParameterDefinition saved(ParameterDefinition asked, @Nullable ParameterDefinition current) {
+    ParameterDefinition authorizeUpdate(ParameterDefinition requested, @Nullable ParameterDefinition current) {
         checkChange(current);
-        checkChange(asked);
+        checkChange(requested);
         if (current != null
-                && withoutPause(asked).equals(withoutPause(current))
-                && !(mayTakeOver(asked.creator(), current) && asked.value().equals(current.value()))) {
-            return asked.by(current.creator());
+                && withoutPause(requested).equals(withoutPause(current))
+                && !(mayTakeOver(requested.creator(), current)
+                        && requested.value().equals(current.value()))) {
+            return requested.by(current.creator());
         }
-        String refusal = refusal(asked);
-        if (refusal != null) {
-            throw ControlApiException.badRequest("Validation failed\n\n" + refusal + "\n");
+        String error = permissionError(requested);
+        if (error != null) {
+            throw ControlApiException.badRequest("Validation failed\n\n" + error + "\n");
         }
-        return asked;
+        return requested;
     }
 
-    private static boolean mayTakeOver(@Nullable Creator who, ParameterDefinition current) {
-        Creator before = current.creator();
-        return who == null
-                || (before != null && who.isSameUser(before) && (who.grant() != null || before.grant() != null));
+    private static boolean mayTakeOver(@Nullable Creator newCreator, ParameterDefinition current) {
+        Creator currentCreator = current.creator();
+        return newCreator == null
+                || (currentCreator != null
+                        && newCreator.isSameUser(currentCreator)
+                        && (newCreator.grant() != null || currentCreator.grant() != null));
     }
 
     private static Object withoutPause(ParameterDefinition parameter) {
         if (!(parameter.value() instanceof Map<?, ?> value)) {
             return parameter.value();
         }
-        Map<?, ?> rest = new HashMap<>(value);
-        rest.remove(ShovelReader.PAUSED);
-        return rest;
+        Map<?, ?> copy = new HashMap<>(value);
+        copy.remove(ShovelReader.PAUSED);
+        return copy;
     }
 
     /** Policies choose the exchanges and queues of an upstream, so each link checks its own when it runs. */
-    private @Nullable String refusal(ParameterDefinition parameter) {
+    private @Nullable String permissionError(ParameterDefinition parameter) {
         if (parameter.component().equals(ShovelReader.COMPONENT)) {
-            return rights.refusal(Objects.requireNonNull(ShovelReader.read(parameter)));
+            return bridgePermissions.refusalReason(Objects.requireNonNull(ShovelReader.read(parameter)));
         }
         try {
             if (parameter.component().equals(UpstreamReader.UPSTREAM)) {
-                UpstreamReader.localVhosts(parameter).forEach(user::enter);
+                UpstreamReader.localVhosts(parameter).forEach(userPermissions::checkVhostAccess);
             }
             return null;
         } catch (AccessRefusedException e) {

@@ -44,17 +44,17 @@ public final class ParameterResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "parameters", request -> HandlerResponse.of(all(image(), each -> true)))
-                .add("GET", "parameters/{component}", this::ofComponent)
-                .add("GET", "parameters/{component}/{vhost}", this::ofVhost)
-                .add("GET", "parameters/{component}/{vhost}/{name}", this::one)
+        routes.add("GET", "parameters", request -> HandlerResponse.ok(listParameters(image(), parameter -> true)))
+                .add("GET", "parameters/{component}", this::listByComponent)
+                .add("GET", "parameters/{component}/{vhost}", this::listInVhost)
+                .add("GET", "parameters/{component}/{vhost}/{name}", this::get)
                 .add("PUT", "parameters/{component}/{vhost}/{name}", this::put)
                 .add("DELETE", "parameters/{component}/{vhost}/{name}", this::delete)
-                .add("GET", "global-parameters", request -> HandlerResponse.of(globals(image())))
-                .add("GET", "global-parameters/{name}", this::global)
+                .add("GET", "global-parameters", request -> HandlerResponse.ok(globals(image())))
+                .add("GET", "global-parameters/{name}", this::getGlobal)
                 .add("PUT", "global-parameters/{name}", this::putGlobal)
                 .add("DELETE", "global-parameters/{name}", this::deleteGlobal)
-                .add("GET", "cluster-name", request -> HandlerResponse.of(new NamedView(clusterName(image()))))
+                .add("GET", "cluster-name", request -> HandlerResponse.ok(new NamedView(clusterName(image()))))
                 .add("PUT", "cluster-name", this::putClusterName);
     }
 
@@ -67,11 +67,12 @@ public final class ParameterResource {
                 image.globalParameters().getOrDefault(DefinitionsImage.CLUSTER_NAME, DEFAULT_CLUSTER_NAME));
     }
 
-    static List<ParameterView> all(DefinitionsImage image, Predicate<ParameterDefinition> which) {
+    static List<ParameterView> listParameters(DefinitionsImage image, Predicate<ParameterDefinition> filter) {
         return image.vhosts().keySet().stream()
                 .flatMap(vhost -> image.parameters(vhost).stream())
-                .filter(which)
-                .map(each -> new ParameterView(each.value(), each.vhost().value(), each.component(), each.name(), null))
+                .filter(filter)
+                .map(parameter -> new ParameterView(
+                        parameter.value(), parameter.vhost().value(), parameter.component(), parameter.name(), null))
                 .toList();
     }
 
@@ -81,56 +82,61 @@ public final class ParameterResource {
                 .toList();
     }
 
-    private String globalToChange(ControlRequest request) {
-        String name = request.part("name");
-        if (ReservedNames.hasGlobal(name)) {
+    private String requireWritableGlobal(ControlRequest request) {
+        String name = request.pathParam("name");
+        if (ReservedNames.isReservedGlobal(name)) {
             throw ControlApiException.notFound();
         }
-        rights(request).checkGlobal(name);
+        permissions(request).checkGlobal(name);
         return name;
     }
 
-    private HandlerResponse ofComponent(ControlRequest request) {
-        return HandlerResponse.of(all(image(), each -> each.component().equals(request.part("component"))));
+    private HandlerResponse listByComponent(ControlRequest request) {
+        return HandlerResponse.ok(
+                listParameters(image(), parameter -> parameter.component().equals(request.pathParam("component"))));
     }
 
-    private HandlerResponse ofVhost(ControlRequest request) {
+    private HandlerResponse listInVhost(ControlRequest request) {
         VhostName vhost = request.vhost();
-        DefinitionsImage image = resources.imageWith(vhost).definitions();
-        return HandlerResponse.of(all(
+        DefinitionsImage image = resources.requireVhost(vhost).definitions();
+        return HandlerResponse.ok(listParameters(
                 image,
-                each -> each.component().equals(request.part("component"))
-                        && each.vhost().equals(vhost)));
+                parameter -> parameter.component().equals(request.pathParam("component"))
+                        && parameter.vhost().equals(vhost)));
     }
 
-    private HandlerResponse one(ControlRequest request) {
-        ParameterDefinition found = current(request);
-        if (found == null) {
+    private HandlerResponse get(ControlRequest request) {
+        ParameterDefinition parameter = findExisting(request);
+        if (parameter == null) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.of(
-                new ParameterView(found.value(), found.vhost().value(), found.component(), found.name(), null));
+        return HandlerResponse.ok(new ParameterView(
+                parameter.value(), parameter.vhost().value(), parameter.component(), parameter.name(), null));
     }
 
     private HandlerResponse put(ControlRequest request) {
-        JsonNode value = request.required("value");
+        JsonNode value = request.requiredField("value");
         VhostName vhost = request.vhost();
         if (image().vhost(vhost) == null) {
-            throw ControlApiException.noVhost();
+            throw ControlApiException.vhostNotFound();
         }
-        refuseIfStatic(vhost, request.part("component"), request.part("name"));
-        ParameterDefinition valid = definition(vhost, request.part("component"), request.part("name"), value, null);
-        ParameterDefinition asked = valid.by(resources.creator(request, user -> ParameterGrant.scopes(valid, user)));
-        return resources.put(
-                request, new DefinitionChange.PutParameter(rights(request).saved(asked, current(request))));
+        refuseIfStatic(vhost, request.pathParam("component"), request.pathParam("name"));
+        ParameterDefinition validated =
+                parseDefinition(vhost, request.pathParam("component"), request.pathParam("name"), value, null);
+        ParameterDefinition requested =
+                validated.by(resources.creator(request, user -> ParameterGrant.scopes(validated, user)));
+        return resources.submitAndRespond(
+                request,
+                new DefinitionChange.PutParameter(
+                        permissions(request).authorizeUpdate(requested, findExisting(request))));
     }
 
-    private ParameterPermissions rights(ControlRequest request) {
-        return new ParameterPermissions(resources.scope().permissions(), resources.rightsInCluster(request));
+    private ParameterPermissions permissions(ControlRequest request) {
+        return new ParameterPermissions(resources.context().permissions(), resources.clusterPermissions(request));
     }
 
-    private @Nullable ParameterDefinition current(ControlRequest request) {
-        return image().parameter(request.vhost(), request.part("component"), request.part("name"));
+    private @Nullable ParameterDefinition findExisting(ControlRequest request) {
+        return image().parameter(request.vhost(), request.pathParam("component"), request.pathParam("name"));
     }
 
     /** A definitions file may bring a dynamic shovel with the name of a static one. That one can be changed. */
@@ -141,71 +147,73 @@ public final class ParameterResource {
     }
 
     /** A valid parameter of a known component. @param creator null for the operator */
-    public static ParameterDefinition definition(
+    public static ParameterDefinition parseDefinition(
             VhostName vhost, String component, String name, JsonNode value, @Nullable Creator creator) {
         if (!COMPONENTS.contains(component)) {
             throw ControlApiException.badRequest("Validation failed\n\ncomponent " + component + " not found\n");
         }
         ShortString.checked("parameter name", name);
-        Object given = Json.value(value);
-        if (given == null) {
+        Object parsedValue = Json.toValue(value);
+        if (parsedValue == null) {
             throw ControlApiException.badRequest("Validation failed\n\nthe value must not be null\n");
         }
-        ParameterDefinition definition = new ParameterDefinition(vhost, component, name, given, creator);
-        List<String> faults = switch (component) {
-            case ShovelReader.COMPONENT -> ShovelReader.faults(definition);
-            case UpstreamReader.UPSTREAM, UpstreamReader.SET -> UpstreamReader.faults(definition);
-            default -> Limits.faults(name, given);
+        ParameterDefinition definition = new ParameterDefinition(vhost, component, name, parsedValue, creator);
+        List<String> errors = switch (component) {
+            case ShovelReader.COMPONENT -> ShovelReader.validate(definition);
+            case UpstreamReader.UPSTREAM, UpstreamReader.SET -> UpstreamReader.validate(definition);
+            default -> Limits.validate(name, parsedValue);
         };
-        if (!faults.isEmpty()) {
-            throw ControlApiException.badRequest("Validation failed\n\n" + String.join("\n", faults) + "\n");
+        if (!errors.isEmpty()) {
+            throw ControlApiException.badRequest("Validation failed\n\n" + String.join("\n", errors) + "\n");
         }
         return definition;
     }
 
     private HandlerResponse delete(ControlRequest request) {
         // This is how release 0.3.0 promoted a vhost.
-        if (request.part("component").equals(ShovelReader.COMPONENT)
-                && request.part("name").equals(VhostReplicationState.LINK_NAME)
+        if (request.pathParam("component").equals(ShovelReader.COMPONENT)
+                && request.pathParam("name").equals(VhostReplicationState.LINK_NAME)
                 && image().role(request.vhost()) == VhostReplicationState.Role.PASSIVE) {
             new StandbyResource(resources).promote(request);
-            return HandlerResponse.done();
+            return HandlerResponse.noContent();
         }
-        ParameterDefinition current = current(request);
-        if (current == null && !COMPONENTS.contains(request.part("component"))) {
+        ParameterDefinition current = findExisting(request);
+        if (current == null && !COMPONENTS.contains(request.pathParam("component"))) {
             throw ControlApiException.notFound();
         }
-        rights(request).checkChange(current);
-        refuseIfStatic(request.vhost(), request.part("component"), request.part("name"));
-        return resources.put(
+        permissions(request).checkChange(current);
+        refuseIfStatic(request.vhost(), request.pathParam("component"), request.pathParam("name"));
+        return resources.submitAndRespond(
                 request,
-                new DefinitionChange.DeleteParameter(request.vhost(), request.part("component"), request.part("name")));
+                new DefinitionChange.DeleteParameter(
+                        request.vhost(), request.pathParam("component"), request.pathParam("name")));
     }
 
-    private HandlerResponse global(ControlRequest request) {
-        Object value = image().globalParameters().get(request.part("name"));
+    private HandlerResponse getGlobal(ControlRequest request) {
+        Object value = image().globalParameters().get(request.pathParam("name"));
         if (value == null) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.of(new GlobalParameterView(request.part("name"), value));
+        return HandlerResponse.ok(new GlobalParameterView(request.pathParam("name"), value));
     }
 
     private HandlerResponse putGlobal(ControlRequest request) {
-        ShortString.checked("parameter name", request.part("name"));
-        Object value = Json.value(request.required("value"));
-        return resources.put(
+        ShortString.checked("parameter name", request.pathParam("name"));
+        Object value = Json.toValue(request.requiredField("value"));
+        return resources.submitAndRespond(
                 request,
                 new DefinitionChange.PutGlobalParameter(
-                        globalToChange(request), Objects.requireNonNullElse(value, "")));
+                        requireWritableGlobal(request), Objects.requireNonNullElse(value, "")));
     }
 
     private HandlerResponse deleteGlobal(ControlRequest request) {
-        return resources.put(request, new DefinitionChange.DeleteGlobalParameter(globalToChange(request)));
+        return resources.submitAndRespond(
+                request, new DefinitionChange.DeleteGlobalParameter(requireWritableGlobal(request)));
     }
 
     private HandlerResponse putClusterName(ControlRequest request) {
-        String name = request.required("name").asString("");
-        resources.change(request, new DefinitionChange.PutGlobalParameter(DefinitionsImage.CLUSTER_NAME, name));
-        return HandlerResponse.done();
+        String name = request.requiredField("name").asString("");
+        resources.submit(request, new DefinitionChange.PutGlobalParameter(DefinitionsImage.CLUSTER_NAME, name));
+        return HandlerResponse.noContent();
     }
 }

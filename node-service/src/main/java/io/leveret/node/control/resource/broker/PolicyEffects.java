@@ -28,24 +28,24 @@ import org.jspecify.annotations.Nullable;
  * those that a policy no longer matches. One thread.
  */
 final class PolicyEffects {
-    private static final int QUEUES_SHOWN_MAX = 100;
+    private static final int MAX_LISTED_QUEUES = 100;
 
     /** The form asks at each pause in typing. For more queues, figures that are some seconds old have to do. */
-    private static final int READ_AFRESH_MAX = 5_000;
+    private static final int MAX_QUEUES_FOR_LIVE_STATS = 5_000;
 
     private final List<PolicyPreview.QueueChange> changes = new ArrayList<>();
     private int leadersMoved;
     private int mirrorsAdded;
     private int mirrorsDropped;
-    private int lessSafe;
-    private int limited;
-    private int expiring;
-    private int blocked;
-    private int weakened;
+    private int lessSafeQueues;
+    private int limitedQueues;
+    private int expiringQueues;
+    private int blockedQueues;
+    private int weakenedQueues;
     private int deadLettersLost;
     private int alternatesLost;
-    private int unsynchronised;
-    private int withoutMirror;
+    private int unsynchronisedQueues;
+    private int unmirroredQueues;
     private long bytesToCopy;
 
     private PolicyEffects() {}
@@ -56,7 +56,7 @@ final class PolicyEffects {
     /** What some queues hold. */
     private record QueueSizes(QueueValues messages, QueueValues bytes) {
         static QueueSizes read(ClusterView cluster, VhostName vhost, List<String> names) {
-            if (names.size() > READ_AFRESH_MAX) {
+            if (names.size() > MAX_QUEUES_FOR_LIVE_STATS) {
                 return new QueueSizes(
                         QueueListResource.values(cluster, QueueMeasure.MESSAGES),
                         QueueListResource.values(cluster, QueueMeasure.BYTES));
@@ -86,27 +86,28 @@ final class PolicyEffects {
         }
     }
 
-    private record Change(QueueCondition now, QueueCondition next) {}
+    private record Change(QueueCondition current, QueueCondition next) {}
 
     /** @param usage of the policy that changes */
     static PolicyPreview of(ClusterView cluster, ClusterImage before, ClusterImage after, PolicyUsage usage) {
         VhostName vhost = new VhostName(usage.vhost());
-        SafetyAnalysis now = new SafetyAnalysis(before);
+        SafetyAnalysis current = new SafetyAnalysis(before);
         SafetyAnalysis next = new SafetyAnalysis(after);
         List<Change> changed = after.placements(vhost).stream()
-                .map(queue -> new Change(now.of(queue), next.of(queue)))
-                .filter(each -> !each.now().policy().equals(each.next().policy()))
+                .map(queue -> new Change(current.conditionOf(queue), next.conditionOf(queue)))
+                .filter(change ->
+                        !change.current().policy().equals(change.next().policy()))
                 .toList();
-        QueueSizes holdings = QueueSizes.read(
+        QueueSizes sizes = QueueSizes.read(
                 cluster,
                 vhost,
                 changed.stream()
-                        .map(each -> each.now().placement().queue().value())
+                        .map(change -> change.current().placement().queue().value())
                         .toList());
         PolicyEffects effects = new PolicyEffects();
-        changed.forEach(each -> effects.add(each, holdings.of(each.now().placement())));
-        PolicyMatcher oldPolicies = ClusterView.policies(before, vhost);
-        PolicyMatcher newPolicies = ClusterView.policies(after, vhost);
+        changed.forEach(change -> effects.add(change, sizes.of(change.current().placement())));
+        PolicyMatcher oldPolicies = ClusterView.policyMatcher(before, vhost);
+        PolicyMatcher newPolicies = ClusterView.policyMatcher(after, vhost);
         for (ExchangeDefinition exchange : after.definitions().exchanges(vhost).values()) {
             effects.alternatesLost +=
                     hasAlternate(exchange, oldPolicies) && !hasAlternate(exchange, newPolicies) ? 1 : 0;
@@ -114,30 +115,32 @@ final class PolicyEffects {
         return effects.preview(usage);
     }
 
-    /** @param known null if the leader does not answer: the queue may then hold anything */
-    private void add(Change queue, @Nullable QueueSize known) {
-        QueueSize held = known == null ? new QueueSize(Long.MAX_VALUE, Long.MAX_VALUE) : known;
-        PolicyImpact change = PolicyImpact.of(
-                queue.now().definition(), queue.now().policy(), queue.next().policy());
-        limited += change.cuts(held.messages(), held.bytes()) || change.beginsToDrop() ? 1 : 0;
-        expiring += change.expiresSooner() ? 1 : 0;
-        weakened += change.weakensMirroring() ? 1 : 0;
-        deadLettersLost += change.losesDeadLetters() ? 1 : 0;
+    /** @param knownSize null if the leader does not answer: the queue may then hold anything */
+    private void add(Change queueChange, @Nullable QueueSize knownSize) {
+        QueueSize size = knownSize == null ? new QueueSize(Long.MAX_VALUE, Long.MAX_VALUE) : knownSize;
+        PolicyImpact impact = PolicyImpact.of(
+                queueChange.current().definition(),
+                queueChange.current().policy(),
+                queueChange.next().policy());
+        limitedQueues += impact.mayDropMessages(size.messages(), size.bytes()) || impact.switchesToDropHead() ? 1 : 0;
+        expiringQueues += impact.expiresSooner() ? 1 : 0;
+        weakenedQueues += impact.weakensMirroring() ? 1 : 0;
+        deadLettersLost += impact.losesDeadLetters() ? 1 : 0;
 
-        PolicyForecast replicas = PolicyForecast.of(queue.now(), queue.next(), held.messages() == 0);
-        blocked += replicas.beginsToNack() ? 1 : 0;
-        unsynchronised += replicas.staysUnsynchronised() ? 1 : 0;
-        withoutMirror += replicas.lacksMirror() ? 1 : 0;
-        bytesToCopy += known == null ? 0 : replicas.copies() * known.bytes();
+        PolicyForecast forecast = PolicyForecast.of(queueChange.current(), queueChange.next(), size.messages() == 0);
+        blockedQueues += forecast.startsNacking() ? 1 : 0;
+        unsynchronisedQueues += forecast.staysUnsynchronised() ? 1 : 0;
+        unmirroredQueues += forecast.lacksMirror() ? 1 : 0;
+        bytesToCopy += knownSize == null ? 0 : forecast.autoSyncCount() * knownSize.bytes();
         addMoves(
-                queue.now().placement(),
-                replicas.target(),
-                queue.next().policy().policy());
+                queueChange.current().placement(),
+                forecast.target(),
+                queueChange.next().policy().policy());
     }
 
     private static boolean hasAlternate(ExchangeDefinition exchange, PolicyMatcher policies) {
         return exchange.arguments().containsKey(PolicyKeys.ALTERNATE_EXCHANGE)
-                || policies.forExchange(exchange.name().value()).text(PolicyKeys.ALTERNATE_EXCHANGE) != null;
+                || policies.forExchange(exchange.name().value()).stringValue(PolicyKeys.ALTERNATE_EXCHANGE) != null;
     }
 
     private void addMoves(QueuePlacement placement, List<NodeName> after, @Nullable String policy) {
@@ -153,7 +156,7 @@ final class PolicyEffects {
         mirrorsDropped +=
                 (int) before.stream().filter(node -> !after.contains(node)).count();
         leadersMoved += before.isEmpty() || before.get(0).equals(after.get(0)) ? 0 : 1;
-        lessSafe += after.size() < before.size() ? 1 : 0;
+        lessSafeQueues += after.size() < before.size() ? 1 : 0;
         changes.add(new PolicyPreview.QueueChange(placement.queue().value(), policy, names(before), names(after)));
     }
 
@@ -180,16 +183,16 @@ final class PolicyEffects {
                 mirrorsAdded,
                 mirrorsDropped,
                 bytesToCopy,
-                lessSafe,
-                limited,
-                expiring,
-                blocked,
-                weakened,
+                lessSafeQueues,
+                limitedQueues,
+                expiringQueues,
+                blockedQueues,
+                weakenedQueues,
                 deadLettersLost,
                 alternatesLost,
-                unsynchronised,
-                withoutMirror,
+                unsynchronisedQueues,
+                unmirroredQueues,
                 usage.ties(),
-                changes.subList(0, Math.min(changes.size(), QUEUES_SHOWN_MAX)));
+                changes.subList(0, Math.min(changes.size(), MAX_LISTED_QUEUES)));
     }
 }

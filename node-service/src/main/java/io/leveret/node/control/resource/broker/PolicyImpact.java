@@ -11,50 +11,51 @@ import org.jspecify.annotations.Nullable;
  * so the queue's arguments count, too. Pure.
  */
 record PolicyImpact(
-        QueueSettings old,
-        QueueSettings next,
+        QueueSettings oldSettings,
+        QueueSettings newSettings,
         @Nullable MirroringPolicy oldMirroring,
-        @Nullable MirroringPolicy nextMirroring) {
+        @Nullable MirroringPolicy newMirroring) {
 
-    static PolicyImpact of(QueueDefinition queue, EffectivePolicy old, EffectivePolicy next) {
+    static PolicyImpact of(QueueDefinition queue, EffectivePolicy oldPolicy, EffectivePolicy newPolicy) {
         return new PolicyImpact(
-                QueueSettings.of(queue.arguments(), old.definition()),
-                QueueSettings.of(queue.arguments(), next.definition()),
-                old.mirroring(),
-                next.mirroring());
+                QueueSettings.of(queue.arguments(), oldPolicy.definition()),
+                QueueSettings.of(queue.arguments(), newPolicy.definition()),
+                oldPolicy.mirroring(),
+                newPolicy.mirroring());
     }
 
     /** Whether a lower limit may remove messages from a queue that holds so much. */
-    boolean cuts(long messages, long bytes) {
+    boolean mayDropMessages(long messages, long bytes) {
         return messages > 0
                 && (expiresSooner()
-                        || next.messageTtlMillis() < old.messageTtlMillis()
-                        || next.returnsMax() < old.returnsMax()
-                        || next.lengthMax() < Math.min(old.lengthMax(), messages)
-                        || next.lengthBytesMax() < Math.min(old.lengthBytesMax(), bytes));
+                        || newSettings.messageTtlMillis() < oldSettings.messageTtlMillis()
+                        || newSettings.deliveryLimit() < oldSettings.deliveryLimit()
+                        || newSettings.maxLength() < Math.min(oldSettings.maxLength(), messages)
+                        || newSettings.maxLengthBytes() < Math.min(oldSettings.maxLengthBytes(), bytes));
     }
 
     /** Whether the full queue would drop confirmed messages, where it refused new ones before. */
-    boolean beginsToDrop() {
-        return old.overflow() != QueueSettings.Overflow.DROP_HEAD
-                && next.overflow() == QueueSettings.Overflow.DROP_HEAD
-                && !next.allows(QueueSettings.UNLIMITED, QueueSettings.UNLIMITED);
+    boolean switchesToDropHead() {
+        return oldSettings.overflow() != QueueSettings.Overflow.DROP_HEAD
+                && newSettings.overflow() == QueueSettings.Overflow.DROP_HEAD
+                && !newSettings.allows(QueueSettings.UNLIMITED, QueueSettings.UNLIMITED);
     }
 
     boolean expiresSooner() {
-        return next.expiresMillis() < old.expiresMillis();
+        return newSettings.expiresMillis() < oldSettings.expiresMillis();
     }
 
     boolean losesDeadLetters() {
-        return (old.isDeadLettering() && !next.isDeadLettering()) || (old.isAtLeastOnce() && !next.isAtLeastOnce());
+        return (oldSettings.hasDeadLetterExchange() && !newSettings.hasDeadLetterExchange())
+                || (oldSettings.isAtLeastOnce() && !newSettings.isAtLeastOnce());
     }
 
     /** The end of mirroring does not count, because the preview shows it as dropped mirrors. */
     boolean weakensMirroring() {
         return oldMirroring != null
-                && nextMirroring != null
-                && (nextMirroring.minInSync() < oldMirroring.minInSync()
-                        || (nextMirroring.isPromotedOnFailure() && !oldMirroring.isPromotedOnFailure())
-                        || (nextMirroring.isPromotedOnShutdown() && !oldMirroring.isPromotedOnShutdown()));
+                && newMirroring != null
+                && (newMirroring.minInSync() < oldMirroring.minInSync()
+                        || (newMirroring.isPromotedOnFailure() && !oldMirroring.isPromotedOnFailure())
+                        || (newMirroring.isPromotedOnShutdown() && !oldMirroring.isPromotedOnShutdown()));
     }
 }

@@ -37,35 +37,35 @@ public final class PolicyResource {
 
     public void addTo(Routes routes) {
         routes.add("GET", "policies/usage", this::usage);
-        addKind(routes, "policies", DefinitionsImage::policies, false);
-        addKind(routes, "operator-policies", DefinitionsImage::operatorPolicies, true);
+        addPolicyRoutes(routes, "policies", DefinitionsImage::policies, false);
+        addPolicyRoutes(routes, "operator-policies", DefinitionsImage::operatorPolicies, true);
     }
 
-    private void addKind(
+    private void addPolicyRoutes(
             Routes routes,
             String path,
-            BiFunction<DefinitionsImage, VhostName, ? extends Map<String, PolicyDefinition>> all,
+            BiFunction<DefinitionsImage, VhostName, ? extends Map<String, PolicyDefinition>> policyLookup,
             boolean isOperator) {
         routes.add("GET", path, request -> {
                     DefinitionsImage image = resources.cluster().image().definitions();
-                    return HandlerResponse.of(image.vhosts().keySet().stream()
-                            .flatMap(vhost -> all.apply(image, vhost).values().stream())
-                            .map(policy -> marked(policy, image))
+                    return HandlerResponse.ok(image.vhosts().keySet().stream()
+                            .flatMap(vhost -> policyLookup.apply(image, vhost).values().stream())
+                            .map(policy -> viewWithDiagnostics(policy, image))
                             .toList());
                 })
                 .add("GET", path + "/{vhost}", request -> {
                     DefinitionsImage image =
-                            resources.imageWith(request.vhost()).definitions();
-                    return HandlerResponse.of(all.apply(image, request.vhost()).values().stream()
-                            .map(policy -> marked(policy, image))
+                            resources.requireVhost(request.vhost()).definitions();
+                    return HandlerResponse.ok(policyLookup.apply(image, request.vhost()).values().stream()
+                            .map(policy -> viewWithDiagnostics(policy, image))
                             .toList());
                 })
-                .add("GET", path + "/{vhost}/{policy}", request -> one(request, all))
+                .add("GET", path + "/{vhost}/{policy}", request -> get(request, policyLookup))
                 .add("PUT", path + "/{vhost}/{policy}", request -> put(request, isOperator))
                 .add(
                         "DELETE",
                         path + "/{vhost}/{policy}",
-                        request -> resources.put(request, deleting(request, isOperator)))
+                        request -> resources.submitAndRespond(request, deleteChange(request, isOperator)))
                 .add("POST", path + "/preview", request -> preview(request, isOperator))
                 .add("GET", path + "/{vhost}/{policy}/deletion", request -> previewDeletion(request, isOperator));
     }
@@ -75,8 +75,8 @@ public final class PolicyResource {
         return view(policy, null);
     }
 
-    private PolicyView marked(PolicyDefinition policy, DefinitionsImage image) {
-        return view(policy, PolicyDiagnostics.of(policy, image));
+    private PolicyView viewWithDiagnostics(PolicyDefinition policy, DefinitionsImage image) {
+        return view(policy, PolicyDiagnostics.diagnose(policy, image));
     }
 
     private static PolicyView view(PolicyDefinition policy, @Nullable String error) {
@@ -90,38 +90,38 @@ public final class PolicyResource {
                 error);
     }
 
-    private HandlerResponse one(
+    private HandlerResponse get(
             ControlRequest request,
-            BiFunction<DefinitionsImage, VhostName, ? extends Map<String, PolicyDefinition>> all) {
+            BiFunction<DefinitionsImage, VhostName, ? extends Map<String, PolicyDefinition>> policyLookup) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        PolicyDefinition policy = all.apply(image, request.vhost()).get(request.part("policy"));
+        PolicyDefinition policy = policyLookup.apply(image, request.vhost()).get(request.pathParam("policy"));
         if (policy == null) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.of(marked(policy, image));
+        return HandlerResponse.ok(viewWithDiagnostics(policy, image));
     }
 
     private HandlerResponse put(ControlRequest request, boolean isOperator) {
         VhostName vhost = request.vhost();
         if (resources.cluster().image().definitions().vhost(vhost) == null) {
-            throw ControlApiException.noVhost();
+            throw ControlApiException.vhostNotFound();
         }
-        PolicyDefinition policy = definition(vhost, request.part("policy"), request.json(), isOperator);
-        return resources.put(request, saving(policy, isOperator));
+        PolicyDefinition policy = parseDefinition(vhost, request.pathParam("policy"), request.json(), isOperator);
+        return resources.submitAndRespond(request, putChange(policy, isOperator));
     }
 
-    private static DefinitionChange saving(PolicyDefinition policy, boolean isOperator) {
+    private static DefinitionChange putChange(PolicyDefinition policy, boolean isOperator) {
         return isOperator ? new DefinitionChange.PutOperatorPolicy(policy) : new DefinitionChange.PutPolicy(policy);
     }
 
-    private static DefinitionChange deleting(ControlRequest request, boolean isOperator) {
+    private static DefinitionChange deleteChange(ControlRequest request, boolean isOperator) {
         return isOperator
-                ? new DefinitionChange.DeleteOperatorPolicy(request.vhost(), request.part("policy"))
-                : new DefinitionChange.DeletePolicy(request.vhost(), request.part("policy"));
+                ? new DefinitionChange.DeleteOperatorPolicy(request.vhost(), request.pathParam("policy"))
+                : new DefinitionChange.DeletePolicy(request.vhost(), request.pathParam("policy"));
     }
 
     /** A valid policy from a request or a definitions file. An invalid one is refused. */
-    public static PolicyDefinition definition(VhostName vhost, String name, JsonNode body, boolean isOperator) {
+    public static PolicyDefinition parseDefinition(VhostName vhost, String name, JsonNode body, boolean isOperator) {
         if (!body.has("pattern")) {
             throw ControlApiException.badRequest("[{key_missing,pattern}]");
         }
@@ -130,10 +130,10 @@ public final class PolicyResource {
         }
         String applyTo = applyTo(body);
         if (!body.path("pattern").isString()) {
-            throw invalid("pattern should be a binary but was " + body.path("pattern"));
+            throw validationError("pattern should be a binary but was " + body.path("pattern"));
         }
         if (!body.path("definition").isObject()) {
-            throw invalid("definition should be an object, actually was " + body.path("definition"));
+            throw validationError("definition should be an object, actually was " + body.path("definition"));
         }
         PolicyDefinition policy = new PolicyDefinition(
                 vhost,
@@ -141,21 +141,21 @@ public final class PolicyResource {
                 body.path("pattern").asString(""),
                 ApplyTo.of(applyTo).orElse(ApplyTo.ALL),
                 priority(body.path("priority")),
-                Json.object(body.path("definition")));
-        (isOperator ? PolicyValidation.checkOperator(policy) : PolicyValidation.check(policy)).ifPresent(fault -> {
-            throw ControlApiException.badRequest(PolicyValidation.refusal(fault));
+                Json.toMap(body.path("definition")));
+        (isOperator ? PolicyValidation.checkOperator(policy) : PolicyValidation.check(policy)).ifPresent(error -> {
+            throw ControlApiException.badRequest(PolicyValidation.refusal(error));
         });
         return policy;
     }
 
     private static String applyTo(JsonNode body) {
         JsonNode value = body.path("apply-to");
-        String word =
+        String applyTo =
                 value.isMissingNode() ? ApplyTo.ALL.word() : value.isString() ? value.stringValue() : value.toString();
-        PolicyValidation.checkApplyTo(word).ifPresent(fault -> {
-            throw invalid(fault);
+        PolicyValidation.checkApplyTo(applyTo).ifPresent(error -> {
+            throw validationError(error);
         });
-        return word;
+        return applyTo;
     }
 
     /** Any number; decimals are cut off. A string of digits is not a number. */
@@ -166,12 +166,12 @@ public final class PolicyResource {
         if (value.isNumber() && Math.abs(value.doubleValue()) <= Integer.MAX_VALUE) {
             return (int) value.doubleValue();
         }
-        String shown = value.isString() ? "<<" + value + ">>" : value.toString();
-        throw invalid("priority should be a number, actually was " + shown);
+        String displayValue = value.isString() ? "<<" + value + ">>" : value.toString();
+        throw validationError("priority should be a number, actually was " + displayValue);
     }
 
-    private static ControlApiException invalid(String fault) {
-        return ControlApiException.badRequest(PolicyValidation.refusal(fault));
+    private static ControlApiException validationError(String error) {
+        return ControlApiException.badRequest(PolicyValidation.refusal(error));
     }
 
     // ---- what policies do
@@ -182,41 +182,43 @@ public final class PolicyResource {
         for (VhostName vhost : image.vhosts().keySet()) {
             PolicyUsages usages = new PolicyUsages(
                     image.policies(vhost), image.allQueues(vhost).values());
-            image.policies(vhost).values().forEach(policy -> list.add(usages.of(policy)));
+            image.policies(vhost).values().forEach(policy -> list.add(usages.usageOf(policy)));
         }
-        return HandlerResponse.of(list);
+        return HandlerResponse.ok(list);
     }
 
     private HandlerResponse preview(ControlRequest request, boolean isOperator) {
-        VhostName vhost = new VhostName(request.required("vhost").asString(""));
-        PolicyDefinition policy = definition(vhost, request.required("name").asString(""), request.json(), isOperator);
+        VhostName vhost = new VhostName(request.requiredField("vhost").asString(""));
+        PolicyDefinition policy =
+                parseDefinition(vhost, request.requiredField("name").asString(""), request.json(), isOperator);
         ClusterImage before = resources.cluster().image();
         if (before.definitions().vhost(vhost) == null) {
-            throw ControlApiException.noVhost();
+            throw ControlApiException.vhostNotFound();
         }
-        ClusterImage after = changed(before, saving(policy, isOperator));
-        return HandlerResponse.of(
+        ClusterImage after = withChange(before, putChange(policy, isOperator));
+        return HandlerResponse.ok(
                 PolicyEffects.of(resources.cluster(), before, after, usage(after.definitions(), policy, isOperator)));
     }
 
     private HandlerResponse previewDeletion(ControlRequest request, boolean isOperator) {
         VhostName vhost = request.vhost();
-        ClusterImage before = resources.imageWith(vhost);
+        ClusterImage before = resources.requireVhost(vhost);
         PolicyDefinition policy =
-                ofKind(before.definitions(), vhost, isOperator).get(request.part("policy"));
+                policiesOfKind(before.definitions(), vhost, isOperator).get(request.pathParam("policy"));
         if (policy == null) {
             throw ControlApiException.notFound();
         }
-        ClusterImage after = changed(before, deleting(request, isOperator));
-        return HandlerResponse.of(
+        ClusterImage after = withChange(before, deleteChange(request, isOperator));
+        return HandlerResponse.ok(
                 PolicyEffects.of(resources.cluster(), before, after, usage(before.definitions(), policy, isOperator)));
     }
 
-    private static ClusterImage changed(ClusterImage image, DefinitionChange change) {
+    private static ClusterImage withChange(ClusterImage image, DefinitionChange change) {
         return image.apply(image.index() + 1, new ClusterCommand.Define(change)).image();
     }
 
-    private static Map<String, PolicyDefinition> ofKind(DefinitionsImage image, VhostName vhost, boolean isOperator) {
+    private static Map<String, PolicyDefinition> policiesOfKind(
+            DefinitionsImage image, VhostName vhost, boolean isOperator) {
         return isOperator ? image.operatorPolicies(vhost) : image.policies(vhost);
     }
 
@@ -224,7 +226,8 @@ public final class PolicyResource {
     private static PolicyUsage usage(DefinitionsImage image, PolicyDefinition policy, boolean isOperator) {
         VhostName vhost = policy.vhost();
         return new PolicyUsages(
-                        ofKind(image, vhost, isOperator), image.allQueues(vhost).values())
-                .of(policy);
+                        policiesOfKind(image, vhost, isOperator),
+                        image.allQueues(vhost).values())
+                .usageOf(policy);
     }
 }

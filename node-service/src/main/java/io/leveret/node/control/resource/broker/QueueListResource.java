@@ -47,24 +47,26 @@ public final class QueueListResource {
                 .add(
                         "GET",
                         "queue-list/values/{measure}",
-                        request -> HandlerResponse.of(values(resources.cluster(), measure(request))))
+                        request -> HandlerResponse.ok(values(resources.cluster(), measure(request))))
                 .add("POST", "queue-list/rows", this::rows)
                 .add(
                         "POST",
                         "node/queue-list/values/{measure}",
-                        request -> HandlerResponse.of(Await.result(ownValues(resources.cluster(), measure(request)))))
+                        request -> HandlerResponse.ok(Await.result(localValues(resources.cluster(), measure(request)))))
                 .add(
                         "POST",
                         "node/queue-list/rows",
-                        request -> HandlerResponse.of(Await.result(ownReport(resources.cluster(), names(request)))));
+                        request -> HandlerResponse.ok(Await.result(localReport(resources.cluster(), names(request)))));
     }
 
     private HandlerResponse groups() {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
-        List<NodeReport> faults = reports(cluster, new QueueNames(Map.of()));
-        return HandlerResponse.of(QueueGroups.of(
-                image, new QueueViews(cluster, image, faults), SyncProgress.of(cluster, image, Selection.ALL)));
+        List<NodeReport> faultReports = reports(cluster, new QueueNames(Map.of()));
+        return HandlerResponse.ok(QueueGroups.of(
+                image,
+                new QueueViews(cluster, image, faultReports),
+                SyncProgress.collect(cluster, image, Selection.ALL)));
     }
 
     private HandlerResponse rows(ControlRequest request) {
@@ -74,10 +76,10 @@ public final class QueueListResource {
         QueueViews views = new QueueViews(cluster, image, reports(cluster, names));
         List<QueuePlacement> placements = placements(image, names);
         Map<QueueName, Map<NodeName, MirrorProgress>> progress =
-                placements.stream().anyMatch(each -> SyncProgress.isBehind(image, each))
-                        ? SyncProgress.of(cluster, image, Selection.ALL)
+                placements.stream().anyMatch(placement -> SyncProgress.isBehind(image, placement))
+                        ? SyncProgress.collect(cluster, image, Selection.ALL)
                         : Map.of();
-        return HandlerResponse.of(placements.stream()
+        return HandlerResponse.ok(placements.stream()
                 .map(placement -> image.definitions().queue(placement.queue()))
                 .filter(Objects::nonNull)
                 .map(queue -> views.view(queue, progress.getOrDefault(queue.name(), Map.of())))
@@ -85,16 +87,16 @@ public final class QueueListResource {
     }
 
     private static QueueNames names(ControlRequest request) {
-        request.required("names");
+        request.requiredField("names");
         return request.json(QueueNames.class);
     }
 
     static List<NodeReport> reports(ClusterView cluster, QueueNames names) {
-        return cluster.answers(ownReport(cluster, names), "/node/queue-list/rows", names, NodeReport.class);
+        return cluster.queryAll(localReport(cluster, names), "/node/queue-list/rows", names, NodeReport.class);
     }
 
-    private static CompletableFuture<NodeReport> ownReport(ClusterView cluster, QueueNames names) {
-        return cluster.local(placements(cluster.scope().store().cluster(), names));
+    private static CompletableFuture<NodeReport> localReport(ClusterView cluster, QueueNames names) {
+        return cluster.localReport(placements(cluster.context().store().cluster(), names));
     }
 
     /** Queues that do not exist are left out. */
@@ -112,7 +114,7 @@ public final class QueueListResource {
 
     private static QueueMeasure measure(ControlRequest request) {
         return Arrays.stream(QueueMeasure.values())
-                .filter(each -> each.word().equals(request.part("measure")))
+                .filter(measure -> measure.word().equals(request.pathParam("measure")))
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound);
     }
@@ -120,28 +122,29 @@ public final class QueueListResource {
     /** One figure of all queues, from recent readings. */
     static QueueValues values(ClusterView cluster, QueueMeasure measure) {
         String path = "/node/queue-list/values/" + measure.word();
-        return merged(cluster.answers(ownValues(cluster, measure), path, Map.of(), QueueValues.class));
+        return merge(cluster.queryAll(localValues(cluster, measure), path, Map.of(), QueueValues.class));
     }
 
     /** One figure of the queues in these reports. */
     static QueueValues values(List<NodeReport> reports, QueueMeasure measure) {
-        return merged(reports.stream().map(report -> valuesIn(report, measure)).toList());
+        return merge(reports.stream().map(report -> valuesIn(report, measure)).toList());
     }
 
-    private static QueueValues merged(List<QueueValues> ofNodes) {
-        Map<String, Map<String, Double>> all = new HashMap<>();
+    private static QueueValues merge(List<QueueValues> nodeValues) {
+        Map<String, Map<String, Double>> valuesByVhost = new HashMap<>();
         Set<String> nodes = new HashSet<>();
-        for (QueueValues node : ofNodes) {
+        for (QueueValues node : nodeValues) {
             nodes.addAll(node.nodes());
             node.values()
-                    .forEach((vhost, values) ->
-                            all.computeIfAbsent(vhost, first -> new HashMap<>()).putAll(values));
+                    .forEach((vhost, values) -> valuesByVhost
+                            .computeIfAbsent(vhost, key -> new HashMap<>())
+                            .putAll(values));
         }
-        return new QueueValues(all, nodes);
+        return new QueueValues(valuesByVhost, nodes);
     }
 
-    private static CompletableFuture<QueueValues> ownValues(ClusterView cluster, QueueMeasure measure) {
-        return cluster.local(Set.of(Part.QUEUES, Part.RECENT), Selection.ALL)
+    private static CompletableFuture<QueueValues> localValues(ClusterView cluster, QueueMeasure measure) {
+        return cluster.localReport(Set.of(Part.QUEUES, Part.RECENT), Selection.ALL)
                 .thenApply(report -> valuesIn(report, measure));
     }
 
@@ -150,7 +153,7 @@ public final class QueueListResource {
         for (QueueReport queue : Objects.requireNonNull(report.queues())) {
             double value = measure.of(queue.figures(), queue.stats());
             if (value != 0) {
-                values.computeIfAbsent(queue.vhost(), first -> new HashMap<>()).put(queue.name(), value);
+                values.computeIfAbsent(queue.vhost(), key -> new HashMap<>()).put(queue.name(), value);
             }
         }
         return new QueueValues(values, Set.of(report.node()));

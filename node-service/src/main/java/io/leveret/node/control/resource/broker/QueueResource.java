@@ -43,7 +43,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Queues: listing, declaring, deleting, purging and synchronising. */
 public final class QueueResource {
-    private static final String NOBODY = "";
+    private static final String NO_OWNER = "";
 
     private final ResourceContext resources;
 
@@ -52,43 +52,45 @@ public final class QueueResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "queues", this::all)
-                .add("GET", "queues/{vhost}", this::ofVhost)
-                .add("GET", "queues/{vhost}/{queue}", this::one)
+        routes.add("GET", "queues", this::listAll)
+                .add("GET", "queues/{vhost}", this::listInVhost)
+                .add("GET", "queues/{vhost}/{queue}", this::get)
                 .add("PUT", "queues/{vhost}/{queue}", this::declare)
                 .add("DELETE", "queues/{vhost}/{queue}", this::delete)
                 .add("DELETE", "queues/{vhost}/{queue}/contents", this::purge)
-                .add("POST", "queues/{vhost}/{queue}/actions", this::act)
+                .add("POST", "queues/{vhost}/{queue}/actions", this::runAction)
                 .add("GET", "queues/{vhost}/{queue}/trace", this::trace)
-                .add("GET", "node/mirrors", this::mirrorsBehind)
+                .add("GET", "node/mirrors", this::laggingMirrors)
                 .add("GET", "node/mirrors/{vhost}/{queue}", this::localMirrors);
     }
 
     public static QueueName name(ControlRequest request) {
         try {
-            return new QueueName(request.vhost(), request.part("queue"));
+            return new QueueName(request.vhost(), request.pathParam("queue"));
         } catch (IllegalArgumentException e) {
             throw ControlApiException.badRequest("queue should be less than 255 bytes, actually was "
-                    + request.part("queue").length() + "\n");
+                    + request.pathParam("queue").length() + "\n");
         }
     }
 
-    private HandlerResponse all(ControlRequest request) {
+    private HandlerResponse listAll(ControlRequest request) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         List<QueueDefinition> queues = new ArrayList<>();
-        image.definitions().vhosts().keySet().forEach(vhost -> queues.addAll(listed(request, image, vhost)));
+        image.definitions().vhosts().keySet().forEach(vhost -> queues.addAll(queuesToList(request, image, vhost)));
         return list(request, cluster, image, queues, Selection.ALL);
     }
 
-    private HandlerResponse ofVhost(ControlRequest request) {
+    private HandlerResponse listInVhost(ControlRequest request) {
         VhostName vhost = request.vhost();
-        ClusterImage image = resources.imageWith(vhost);
-        return list(request, resources.cluster(), image, listed(request, image, vhost), new Selection(vhost, null));
+        ClusterImage image = resources.requireVhost(vhost);
+        return list(
+                request, resources.cluster(), image, queuesToList(request, image, vhost), new Selection(vhost, null));
     }
 
     /** Scripts purge and delete what a list shows, so internal queues have a list of their own. */
-    private static Collection<QueueDefinition> listed(ControlRequest request, ClusterImage image, VhostName vhost) {
+    private static Collection<QueueDefinition> queuesToList(
+            ControlRequest request, ClusterImage image, VhostName vhost) {
         DefinitionsImage definitions = image.definitions();
         return (request.flag("internal") ? definitions.internalQueues(vhost) : definitions.queues(vhost)).values();
     }
@@ -104,13 +106,13 @@ public final class QueueResource {
                 : cluster.reports(Set.of(Part.QUEUES), selection.withSamples(request, queues.size()));
         QueueViews views = new QueueViews(cluster, image, reports);
         Map<QueueName, Map<NodeName, MirrorProgress>> progress =
-                request.flag("disable_stats") ? Map.of() : SyncProgress.of(cluster, image, selection);
-        List<QueueView> list = new ArrayList<>();
-        queues.forEach(queue -> list.add(views.view(queue, progress.getOrDefault(queue.name(), Map.of()))));
-        return HandlerResponse.of(list);
+                request.flag("disable_stats") ? Map.of() : SyncProgress.collect(cluster, image, selection);
+        List<QueueView> queueViews = new ArrayList<>();
+        queues.forEach(queue -> queueViews.add(views.view(queue, progress.getOrDefault(queue.name(), Map.of()))));
+        return HandlerResponse.ok(queueViews);
     }
 
-    private HandlerResponse one(ControlRequest request) {
+    private HandlerResponse get(ControlRequest request) {
         QueueName name = name(request);
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
@@ -118,8 +120,8 @@ public final class QueueResource {
         if (queue == null) {
             throw ControlApiException.notFound();
         }
-        boolean isPlain = request.flag("disable_stats");
-        List<NodeReport> reports = isPlain
+        boolean isStatsDisabled = request.flag("disable_stats");
+        List<NodeReport> reports = isStatsDisabled
                 ? List.of()
                 : cluster.reports(Set.of(Part.QUEUES, Part.CHANNELS), new Selection(null, name).withSamples(request));
         QueueViews views = new QueueViews(cluster, image, reports);
@@ -128,9 +130,9 @@ public final class QueueResource {
                 .filter(consumer -> consumer.queue().name().equals(name.value())
                         && consumer.queue().vhost().equals(name.vhost().value()))
                 .forEach(consumers::add);
-        Map<NodeName, MirrorProgress> progress = isPlain ? Map.of() : progress(cluster, image, name);
-        QueueView view = views.view(queue, progress, isPlain ? null : consumers);
-        return HandlerResponse.of(isPlain ? view : QueueDetails.of(view, reports));
+        Map<NodeName, MirrorProgress> progress = isStatsDisabled ? Map.of() : progress(cluster, image, name);
+        QueueView view = views.view(queue, progress, isStatsDisabled ? null : consumers);
+        return HandlerResponse.ok(isStatsDisabled ? view : QueueDetails.of(view, reports));
     }
 
     private Map<NodeName, MirrorProgress> progress(ClusterView cluster, ClusterImage image, QueueName name) {
@@ -139,63 +141,63 @@ public final class QueueResource {
         if (placement == null || leader == null || placement.replicas().size() < 2 || !image.isLive(leader)) {
             return Map.of();
         }
-        if (leader.equals(cluster.scope().store().localNode())) {
-            return Await.result(cluster.scope().replicas().mirrors(name));
+        if (leader.equals(cluster.context().store().localNode())) {
+            return Await.result(cluster.context().replicas().mirrorProgress(name));
         }
-        Map<NodeName, MirrorProgress> found = new HashMap<>();
-        JsonNode told = cluster.glance(
+        Map<NodeName, MirrorProgress> progressByNode = new HashMap<>();
+        JsonNode response = cluster.tryGet(
                 leader, PercentEncoding.path("node", "mirrors", name.vhost().value(), name.value()));
-        if (told != null) {
-            told.properties()
-                    .forEach(entry -> found.put(
+        if (response != null) {
+            response.properties()
+                    .forEach(entry -> progressByNode.put(
                             new NodeName(entry.getKey()), Json.convert(entry.getValue(), MirrorProgress.class)));
         }
-        return found;
+        return progressByNode;
     }
 
-    private HandlerResponse mirrorsBehind(ControlRequest request) {
+    private HandlerResponse laggingMirrors(ControlRequest request) {
         String vhost = request.query().get("vhost");
         ClusterView cluster = resources.cluster();
         Selection selection = vhost == null ? Selection.ALL : new Selection(new VhostName(vhost), null);
-        return HandlerResponse.of(
-                SyncProgress.local(cluster, cluster.scope().store().cluster(), selection));
+        return HandlerResponse.ok(
+                SyncProgress.local(cluster, cluster.context().store().cluster(), selection));
     }
 
     private HandlerResponse localMirrors(ControlRequest request) {
         Map<String, MirrorProgress> byName = new HashMap<>();
-        Await.result(resources.scope().replicas().mirrors(name(request)))
+        Await.result(resources.context().replicas().mirrorProgress(name(request)))
                 .forEach((node, progress) -> byName.put(node.value(), progress));
-        return HandlerResponse.of(byName);
+        return HandlerResponse.ok(byName);
     }
 
     private HandlerResponse declare(ControlRequest request) {
         QueueName name = name(request);
         JsonNode body = request.json();
-        Map<String, Object> arguments = Json.object(body.path("arguments"));
-        AccessRefusedException ifNew = resources.rights(request).declareQueue(name, arguments);
-        HandlerResponse elsewhere = ifNew == null
-                ? forwardedDeclare(request, name, body.path("node").asString(""))
+        Map<String, Object> arguments = Json.toMap(body.path("arguments"));
+        AccessRefusedException refusalIfNew = resources.permissions(request).checkDeclareQueue(name, arguments);
+        HandlerResponse forwardedResponse = refusalIfNew == null
+                ? forwardDeclare(request, name, body.path("node").asString(""))
                 : null;
-        if (elsewhere != null) {
-            return elsewhere;
+        if (forwardedResponse != null) {
+            return forwardedResponse;
         }
         var vhost = resources.vhost(request, name.vhost());
-        boolean isThere = resources.scope().store().image().queue(name) != null;
+        boolean exists = resources.context().store().image().queue(name) != null;
         Await.result(vhost.declareQueue(
                 new QueueDeclaration(
                         name.value(), false, flag(body, "durable"), false, flag(body, "auto_delete"), arguments),
-                NOBODY,
-                ifNew));
-        return HandlerResponse.createdOrDone(!isThere);
+                NO_OWNER,
+                refusalIfNew));
+        return HandlerResponse.createdOrNoContent(!exists);
     }
 
     /**
      * Declares the queue on the given node, because a new queue is placed on the node of its client unless a policy or
      * an argument says otherwise. That node does not check the user again.
      */
-    private @Nullable HandlerResponse forwardedDeclare(ControlRequest request, QueueName name, String node) {
+    private @Nullable HandlerResponse forwardDeclare(ControlRequest request, QueueName name, String node) {
         ClusterView cluster = resources.cluster();
-        if (node.isEmpty() || node.equals(cluster.scope().store().localNode().value())) {
+        if (node.isEmpty() || node.equals(cluster.context().store().localNode().value())) {
             return null;
         }
         if (!cluster.image().isLive(new NodeName(node))) {
@@ -208,20 +210,20 @@ public final class QueueResource {
                 request.body());
     }
 
-    public static boolean flag(JsonNode body, String member) {
-        JsonNode value = body.path(member);
+    public static boolean flag(JsonNode body, String field) {
+        JsonNode value = body.path(field);
         if (value.isMissingNode() || value.isNull()) {
             return false;
         }
-        String word = value.asString("");
-        if (!value.isBoolean() && !word.equals("true") && !word.equals("false")) {
+        String text = value.asString("");
+        if (!value.isBoolean() && !text.equals("true") && !text.equals("false")) {
             throw ControlApiException.badRequest(List.of("not_boolean", value.asString(value.toString())));
         }
-        return value.isBoolean() ? value.booleanValue() : word.equals("true");
+        return value.isBoolean() ? value.booleanValue() : text.equals("true");
     }
 
-    private void checkThere(QueueName name) {
-        DefinitionsImage image = resources.scope().store().image();
+    private void requireExists(QueueName name) {
+        DefinitionsImage image = resources.context().store().image();
         if (image.queue(name) == null
                 && resources.cluster().image().definitions().queue(name) == null) {
             throw ControlApiException.notFound();
@@ -230,61 +232,62 @@ public final class QueueResource {
 
     private HandlerResponse delete(ControlRequest request) {
         QueueName name = name(request);
-        checkThere(name);
-        resources.rights(request).deleteQueue(name);
+        requireExists(name);
+        resources.permissions(request).checkDeleteQueue(name);
         boolean isOperator = request.login() == null;
         if (isOperator && !request.flag("if-unused") && !request.flag("if-empty")) {
             // The operator may delete an exclusive queue of any connection.
-            return resources.put(request, new DefinitionChange.DeleteQueue(name));
+            return resources.submitAndRespond(request, new DefinitionChange.DeleteQueue(name));
         }
         Await.result(resources
                 .vhost(request, name.vhost())
-                .deleteQueue(name.value(), request.flag("if-unused"), request.flag("if-empty"), NOBODY));
-        return HandlerResponse.done();
+                .deleteQueue(name.value(), request.flag("if-unused"), request.flag("if-empty"), NO_OWNER));
+        return HandlerResponse.noContent();
     }
 
     private HandlerResponse purge(ControlRequest request) {
         QueueName name = name(request);
-        resources.rights(request).readQueue(name);
-        checkThere(name);
+        resources.permissions(request).checkReadQueue(name);
+        requireExists(name);
         if (request.login() == null) {
             // Catches up, because a new queue is defined a moment before it has a handle.
             resources.cluster().image();
-            var handle = resources.scope().queues().find(name);
+            var handle = resources.context().queues().find(name);
             if (handle == null) {
                 throw ControlApiException.notFound();
             }
             Await.result(handle.purge());
         } else {
-            Await.result(resources.vhost(name.vhost()).purge(name.value(), NOBODY));
+            Await.result(resources.vhost(name.vhost()).purge(name.value(), NO_OWNER));
         }
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 
-    private HandlerResponse act(ControlRequest request) {
+    private HandlerResponse runAction(ControlRequest request) {
         QueueName name = name(request);
-        String action = request.required("action").asString("");
+        String action = request.requiredField("action").asString("");
         if (!action.equals(QueueAction.SYNC) && !action.equals(QueueAction.CANCEL_SYNC)) {
             throw ControlApiException.badRequest(List.of("unknown", action));
         }
-        QueueDefinition queue = resources.scope().store().image().queue(name);
+        QueueDefinition queue = resources.context().store().image().queue(name);
         if (action.equals(QueueAction.CANCEL_SYNC) && queue != null && queue.isQuorum()) {
             throw ControlApiException.badRequest(
                     "quorum_queue_not_supported: a quorum queue needs all its replicas in sync");
         }
-        return atLeader(request, "actions", led -> {
-            Await.result(action.equals(QueueAction.SYNC) ? led.synchronise(name) : led.cancelSynchronising(name));
-            return HandlerResponse.done();
+        return handleAtLeader(request, "actions", leaders -> {
+            Await.result(action.equals(QueueAction.SYNC) ? leaders.synchronise(name) : leaders.cancelSync(name));
+            return HandlerResponse.noContent();
         });
     }
 
     private HandlerResponse trace(ControlRequest request) {
-        return atLeader(request, "trace", led -> HandlerResponse.of(Await.result(led.traceNext(name(request)))));
+        return handleAtLeader(
+                request, "trace", leaders -> HandlerResponse.ok(Await.result(leaders.traceNext(name(request)))));
     }
 
-    /** Answers here, or lets the node of the queue's leader answer. @param last the end of the request's path */
-    private HandlerResponse atLeader(
-            ControlRequest request, String last, Function<LocalLeaders, HandlerResponse> here) {
+    /** Answers here, or lets the node of the queue's leader answer. @param pathSuffix the end of the request's path */
+    private HandlerResponse handleAtLeader(
+            ControlRequest request, String pathSuffix, Function<LocalLeaders, HandlerResponse> localHandler) {
         QueueName name = name(request);
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
@@ -296,13 +299,13 @@ public final class QueueResource {
         if (leader == null || !image.isLive(leader)) {
             throw ControlApiException.badRequest("the queue has no leader");
         }
-        if (!leader.equals(cluster.scope().store().localNode())) {
+        if (!leader.equals(cluster.context().store().localNode())) {
             return cluster.forward(
                     leader,
                     request.method(),
-                    PercentEncoding.path("queues", name.vhost().value(), name.value(), last),
+                    PercentEncoding.path("queues", name.vhost().value(), name.value(), pathSuffix),
                     request.body());
         }
-        return here.apply(cluster.scope().replicas());
+        return localHandler.apply(cluster.context().replicas());
     }
 }

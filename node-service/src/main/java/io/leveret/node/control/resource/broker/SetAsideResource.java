@@ -47,60 +47,60 @@ public final class SetAsideResource {
     }
 
     public void addTo(Routes routes) {
-        routes.addForOperator("GET", "node/process/set-aside", request -> HandlerResponse.of(views(resources)))
+        routes.addForOperator("GET", "node/process/set-aside", request -> HandlerResponse.ok(views(resources)))
                 .addForOperator("DELETE", "node/process/set-aside/{id}", this::discard)
                 .addForOperator("POST", "node/set-aside/{id}/restore", this::restore);
     }
 
-    public static SetAsideView view(SetAsideQueue kept) {
-        QueueDefinition queue = kept.queue();
+    public static SetAsideView view(SetAsideQueue setAsideQueue) {
+        QueueDefinition queue = setAsideQueue.queue();
         return new SetAsideView(
-                kept.id(),
+                setAsideQueue.id(),
                 queue == null ? null : queue.name().vhost().value(),
                 queue == null ? null : queue.name().value(),
-                kept.messages(),
-                kept.bytes(),
-                Instant.ofEpochMilli(kept.sinceMillis())
+                setAsideQueue.messages(),
+                setAsideQueue.bytes(),
+                Instant.ofEpochMilli(setAsideQueue.sinceMillis())
                         .truncatedTo(ChronoUnit.SECONDS)
                         .toString(),
-                kept.reason());
+                setAsideQueue.reason());
     }
 
     private static List<SetAsideView> views(ResourceContext resources) {
-        return onDisk(resources.node().setAside()::list).stream()
+        return runOnDisk(resources.node().setAside()::list).stream()
                 .map(SetAsideResource::view)
                 .toList();
     }
 
     /** Null if the folder cannot be read: a status must answer all the same. */
     public static @Nullable SetAsideSummary summary(ResourceContext resources) {
-        List<SetAsideQueue> all = resources.node().setAside().glance();
-        return all == null
+        List<SetAsideQueue> queues = resources.node().setAside().listWithTimeout();
+        return queues == null
                 ? null
-                : SetAsideSummary.of(all.stream().map(SetAsideResource::view).toList());
+                : SetAsideSummary.of(queues.stream().map(SetAsideResource::view).toList());
     }
 
-    private SetAsideStore folder() {
+    private SetAsideStore setAside() {
         return resources.node().setAside();
     }
 
-    private SetAsideQueue find(ControlRequest request) {
-        return onDisk(folder()::list).stream()
-                .filter(each -> each.id().equals(request.part("id")))
+    private SetAsideQueue requireSetAsideQueue(ControlRequest request) {
+        return runOnDisk(setAside()::list).stream()
+                .filter(queue -> queue.id().equals(request.pathParam("id")))
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound);
     }
 
     private HandlerResponse discard(ControlRequest request) {
-        SetAsideQueue kept = find(request);
-        delete(kept);
-        LOG.warn("discard_set_aside: deleted {}", kept);
-        return HandlerResponse.done();
+        SetAsideQueue setAsideQueue = requireSetAsideQueue(request);
+        delete(setAsideQueue);
+        LOG.warn("discard_set_aside: deleted {}", setAsideQueue);
+        return HandlerResponse.noContent();
     }
 
-    private void delete(SetAsideQueue kept) {
-        onDisk(() -> {
-            folder().delete(kept);
+    private void delete(SetAsideQueue setAsideQueue) {
+        runOnDisk(() -> {
+            setAside().delete(setAsideQueue);
             return true;
         });
     }
@@ -118,52 +118,56 @@ public final class SetAsideResource {
             @Nullable Boolean done) {}
 
     private HandlerResponse restore(ControlRequest request) {
-        SetAsideQueue kept = find(request);
+        SetAsideQueue setAsideQueue = requireSetAsideQueue(request);
         RestoreStep step = request.json(RestoreStep.class);
-        QueuePlacement queue = target(kept, step, request.author());
-        SetAsideStore.Cursor given = step.next();
-        SetAsideStore.Cursor from =
-                given != null ? given : reading(request, () -> folder().skip(kept, put(queue, kept, 1, List.of())));
-        SetAsideStore.Page page = reading(request, () -> folder().read(kept, from));
+        QueuePlacement queue = resolveTarget(setAsideQueue, step, request.author());
+        SetAsideStore.Cursor requestedCursor = step.next();
+        SetAsideStore.Cursor cursor = requestedCursor != null
+                ? requestedCursor
+                : readFromDisk(
+                        request,
+                        () -> setAside().skip(setAsideQueue, sendToLeader(queue, setAsideQueue, 1, List.of())));
+        SetAsideStore.Page page = readFromDisk(request, () -> setAside().read(setAsideQueue, cursor));
         // The count of a queue begins again when it is purged or deleted.
-        boolean isTaken = put(queue, kept, from.messages() + 1, page.messages())
+        boolean isAccepted = sendToLeader(queue, setAsideQueue, cursor.messages() + 1, page.messages())
                 >= page.next().messages();
-        boolean isDone = isTaken && page.messages().isEmpty();
+        boolean isDone = isAccepted && page.messages().isEmpty();
         if (isDone) {
-            delete(kept);
-            LOG.info("restore_set_aside: restored {} to queue {}", kept, queue.queue());
+            delete(setAsideQueue);
+            LOG.info("restore_set_aside: restored {} to queue {}", setAsideQueue, queue.queue());
         }
-        return HandlerResponse.of(new RestoreStep(
-                queue.queue().vhost().value(), queue.queue().value(), isTaken ? page.next() : null, isDone));
+        return HandlerResponse.ok(new RestoreStep(
+                queue.queue().vhost().value(), queue.queue().value(), isAccepted ? page.next() : null, isDone));
     }
 
     /** Declares the queue as it was, if it does not exist. */
-    private QueuePlacement target(SetAsideQueue kept, RestoreStep step, String author) {
-        QueueDefinition former = kept.queue();
+    private QueuePlacement resolveTarget(SetAsideQueue setAsideQueue, RestoreStep step, String author) {
+        QueueDefinition original = setAsideQueue.queue();
         String vhost = step.vhost();
-        String given = step.name();
-        QueueName name =
-                vhost != null && given != null ? QueueName.of(vhost, given) : former == null ? null : former.name();
+        String queueName = step.name();
+        QueueName name = vhost != null && queueName != null
+                ? QueueName.of(vhost, queueName)
+                : original == null ? null : original.name();
         if (name == null) {
             throw ControlApiException.badRequest(
                     "the original queue of these messages is unknown. Name one with --queue");
         }
-        MetadataStore store = resources.writable().store();
+        MetadataStore store = resources.requireWritable().store();
         ClusterImage image = Await.result(store.clusterUpToDate());
         if (image.placement(name) == null) {
             if (image.definitions().vhosts().get(name.vhost()) == null) {
                 throw ControlApiException.badRequest("vhost '" + name.vhost()
                         + "' does not exist. Add it, or name another queue with --vhost and --queue");
             }
-            if (former != null && DelayQueue.isOne(former)) {
+            if (original != null && DelayQueue.isDelayQueue(original)) {
                 throw ControlApiException.badRequest(
                         "the messages belong to a delayed-message exchange that does not exist. Declare it first");
             }
-            if (former == null || !former.name().equals(name)) {
+            if (original == null || !original.name().equals(name)) {
                 throw ControlApiException.badRequest("queue " + name + " does not exist. Declare it first");
             }
             try {
-                Await.outcome(store.submit(new DefinitionChange.DeclareQueue(former, null), author));
+                Await.outcome(store.submit(new DefinitionChange.DeclareQueue(original, null), author));
             } catch (ControlApiException e) {
                 // A client may have declared it meanwhile, with other arguments.
                 if (store.cluster().placement(name) == null) {
@@ -171,12 +175,12 @@ public final class SetAsideResource {
                 }
             }
         }
-        ClusterImage now = store.cluster();
-        QueuePlacement queue = now.placement(name);
+        ClusterImage currentImage = store.cluster();
+        QueuePlacement queue = currentImage.placement(name);
         if (queue == null || queue.leader() == null) {
             throw ControlApiException.unavailable("queue " + name + " has no leader");
         }
-        QueueDefinition definition = now.definitions().queue(name);
+        QueueDefinition definition = currentImage.definitions().queue(name);
         if (definition == null || !definition.isDurable() || definition.isExclusive()) {
             throw ControlApiException.badRequest("queue " + name
                     + " is exclusive or not durable, so it could lose the messages. Name another with --queue");
@@ -185,36 +189,42 @@ public final class SetAsideResource {
     }
 
     /** Gives messages to the leader, as the restore of a backup does. @return how many of all the queue has got */
-    private long put(QueuePlacement queue, SetAsideQueue kept, long first, List<SetAsideStore.StoredMessage> messages) {
-        long restore = UUID.nameUUIDFromBytes((kept.id() + kept.sinceMillis()).getBytes(StandardCharsets.UTF_8))
+    private long sendToLeader(
+            QueuePlacement queue,
+            SetAsideQueue setAsideQueue,
+            long firstNumber,
+            List<SetAsideStore.StoredMessage> messages) {
+        long restoreId = UUID.nameUUIDFromBytes(
+                                (setAsideQueue.id() + setAsideQueue.sinceMillis()).getBytes(StandardCharsets.UTF_8))
                         .getLeastSignificantBits()
                 >>> 2;
-        QueueDefinition former = kept.queue();
-        boolean isDelayed =
-                former != null && DelayQueue.isOne(former) && former.name().equals(queue.queue());
+        QueueDefinition original = setAsideQueue.queue();
+        boolean isDelayed = original != null
+                && DelayQueue.isDelayQueue(original)
+                && original.name().equals(queue.queue());
         String path = PercentEncoding.path(
                 "backup", queue.queue().vhost().value(), queue.queue().value(), "restore");
         // A large message is alone on its page.
-        int bytes = messages.isEmpty() ? 0 : messages.get(0).message().body().length;
+        int bodyBytes = messages.isEmpty() ? 0 : messages.get(0).message().body().length;
         for (int offset = 0; ; offset += PART_BYTES) {
-            int from = offset;
+            int partOffset = offset;
             List<BackupMessage> parts = messages.stream()
-                    .map(each -> BackupMessage.of(
-                            each.message(), isDelayed ? each.deadlineMillis() : null, from, PART_BYTES))
+                    .map(message -> BackupMessage.of(
+                            message.message(), isDelayed ? message.deadlineMillis() : null, partOffset, PART_BYTES))
                     .toList();
-            HandlerResponse answer = resources
+            HandlerResponse response = resources
                     .cluster()
                     .forward(
                             Objects.requireNonNull(queue.leader()),
                             "POST",
                             path,
-                            Json.bytes(new BackupResource.RestoreRequest(restore, first, parts)));
-            JsonNode body = answer.body() instanceof JsonNode json ? json : Json.parse(new byte[0]);
+                            Json.toBytes(new BackupResource.RestoreRequest(restoreId, firstNumber, parts)));
+            JsonNode body = response.body() instanceof JsonNode json ? json : Json.parse(new byte[0]);
             if (!body.has("restored")) {
                 throw ControlApiException.unavailable("queue " + queue.queue() + " did not accept the messages: "
                         + body.path("reason").asString("no response"));
             }
-            if (offset + PART_BYTES >= bytes) {
+            if (offset + PART_BYTES >= bodyBytes) {
                 return body.path("restored").asLong();
             }
         }
@@ -226,18 +236,18 @@ public final class SetAsideResource {
     }
 
     /** Not found if another command has restored or discarded the messages during the work. */
-    private <T> T reading(ControlRequest request, DiskOperation<T> work) {
+    private <T> T readFromDisk(ControlRequest request, DiskOperation<T> operation) {
         try {
-            return onDisk(work);
+            return runOnDisk(operation);
         } catch (ControlApiException e) {
-            find(request);
+            requireSetAsideQueue(request);
             throw e;
         }
     }
 
-    private static <T> T onDisk(DiskOperation<T> work) {
+    private static <T> T runOnDisk(DiskOperation<T> operation) {
         try {
-            return work.run();
+            return operation.run();
         } catch (IOException e) {
             throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
         }

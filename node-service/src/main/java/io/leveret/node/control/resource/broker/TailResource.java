@@ -25,7 +25,7 @@ import java.util.Locale;
 
 /** Shows the newest messages of a queue, without taking them. */
 public final class TailResource {
-    private static final String NOBODY = "";
+    private static final String NO_OWNER = "";
 
     private final ResourceContext resources;
 
@@ -39,47 +39,48 @@ public final class TailResource {
 
     private HandlerResponse tail(ControlRequest request) {
         QueueName name = QueueResource.name(request);
-        resources.rights(request).lookIntoQueue(name);
-        RequestForwarder nodes = new RequestForwarder(resources.cluster());
-        QueuePlacement queue = nodes.queue(name);
+        resources.permissions(request).checkBrowseQueue(name);
+        RequestForwarder forwarder = new RequestForwarder(resources.cluster());
+        QueuePlacement queue = forwarder.requireQueue(name);
         // This refuses an exclusive queue, whose messages only its connection may read.
-        Await.result(resources.vhost(name.vhost()).openQueue(name.value(), NOBODY));
-        String path = PercentEncoding.path("queues", request.part("vhost"), request.part("queue"), "tail");
-        return nodes.at(nodes.leader(queue), request, path, () -> here(request, queue));
+        Await.result(resources.vhost(name.vhost()).openQueue(name.value(), NO_OWNER));
+        String path = PercentEncoding.path("queues", request.pathParam("vhost"), request.pathParam("queue"), "tail");
+        return forwarder.handleOrForward(
+                forwarder.requireLeader(queue), request, path, () -> tailLocally(request, queue));
     }
 
-    private HandlerResponse here(ControlRequest request, QueuePlacement queue) {
+    private HandlerResponse tailLocally(ControlRequest request, QueuePlacement queue) {
         List<TailedMessage> views = new ArrayList<>();
-        for (QueueTail.Entry each : Await.result(resources.scope().replicas().tail(queue))) {
-            RecentMessages.Arrival arrival = each.message();
-            Message message = arrival.beginning();
-            if (message != null && !request.memory().take(message.memoryBytes())) {
+        for (QueueTail.Entry entry : Await.result(resources.context().replicas().tail(queue))) {
+            RecentMessages.Arrival arrival = entry.message();
+            Message message = arrival.preview();
+            if (message != null && !request.memory().tryReserve(message.memoryBytes())) {
                 throw ControlApiException.unavailable(
                         "not enough memory for messages while other requests are in progress. Try again later");
             }
             views.add(new TailedMessage(
                     arrival.id().toString(),
-                    each.state().name().toLowerCase(Locale.ROOT),
+                    entry.state().name().toLowerCase(Locale.ROOT),
                     arrival.bodyBytes(),
                     message == null ? null : content(message, message.body().length < arrival.bodyBytes())));
         }
-        return HandlerResponse.of(views);
+        return HandlerResponse.ok(views);
     }
 
-    private static TailedMessage.Content content(Message message, boolean isCut) {
+    private static TailedMessage.Content content(Message message, boolean isTruncated) {
         byte[] body = message.body();
         CharBuffer text = CharBuffer.allocate(body.length);
         // A text that is cut within a character is still a text.
         boolean isText = !StandardCharsets.UTF_8
                 .newDecoder()
-                .decode(ByteBuffer.wrap(body), text, !isCut)
+                .decode(ByteBuffer.wrap(body), text, !isTruncated)
                 .isError();
         return new TailedMessage.Content(
                 message.exchange(),
                 message.routingKey(),
-                JsonProperties.of(message.header()),
+                JsonProperties.toMap(message.header()),
                 isText ? text.flip().toString() : Base64.getEncoder().encodeToString(body),
                 isText ? "string" : "base64",
-                isCut);
+                isTruncated);
     }
 }

@@ -29,25 +29,25 @@ public final class TopologyResource {
 
     private HandlerResponse topology(ControlRequest request) {
         VhostName vhost = request.vhost();
-        ClusterImage image = resources.imageWith(vhost);
-        RoutingGraph graph = new RoutingGraph(image.definitions(), vhost, ClusterView.policies(image, vhost));
-        Optional<List<Destination>> asked = asked(request.query(), graph);
-        List<Destination> starts = asked.orElseGet(graph::exchangesInUse);
-        int page = Math.max(1, Math.min(request.page(), (starts.size() + Topology.STARTS - 1) / Topology.STARTS));
+        ClusterImage image = resources.requireVhost(vhost);
+        RoutingGraph graph = new RoutingGraph(image.definitions(), vhost, ClusterView.policyMatcher(image, vhost));
+        Optional<List<Destination>> requested = requestedVertices(request.query(), graph);
+        List<Destination> roots = requested.orElseGet(graph::exchangesInUse);
+        int page = Math.max(1, Math.min(request.page(), (roots.size() + Topology.STARTS - 1) / Topology.STARTS));
         TopologyWalk walk = new TopologyWalk(
-                graph, starts.subList((page - 1) * Topology.STARTS, Math.min(starts.size(), page * Topology.STARTS)));
-        walk.downstream();
-        if (asked.isPresent()) {
-            walk.upstream();
+                graph, roots.subList((page - 1) * Topology.STARTS, Math.min(roots.size(), page * Topology.STARTS)));
+        walk.walkDownstream();
+        if (requested.isPresent()) {
+            walk.walkUpstream();
         }
-        return HandlerResponse.of(new Topology(walk.vertices(), walk.edges(), starts.size(), page));
+        return HandlerResponse.ok(new Topology(walk.vertices(), walk.edges(), roots.size(), page));
     }
 
-    private static Optional<List<Destination>> asked(Map<String, String> query, RoutingGraph graph) {
+    private static Optional<List<Destination>> requestedVertices(Map<String, String> query, RoutingGraph graph) {
         return Optional.ofNullable(query.get("queue"))
                 .map(RoutingGraph::queue)
                 .or(() -> Optional.ofNullable(query.get("exchange")).map(RoutingGraph::exchange))
-                .map(one -> graph.type(one) == null ? List.<Destination>of() : List.of(one))
-                .or(() -> Optional.ofNullable(query.get("name")).map(graph::containing));
+                .map(vertex -> graph.type(vertex) == null ? List.<Destination>of() : List.of(vertex))
+                .or(() -> Optional.ofNullable(query.get("name")).map(graph::findByName));
     }
 }

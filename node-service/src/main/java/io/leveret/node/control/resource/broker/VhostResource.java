@@ -41,7 +41,7 @@ public final class VhostResource {
     private static final String QUEUE_TYPE = "default_queue_type";
     private static final String LIMITS_COMPONENT = "vhost-limits";
     private static final String LIMITS_NAME = "limits";
-    private static final String EVERYTHING = ".*";
+    private static final String MATCH_ALL = ".*";
 
     private final ResourceContext resources;
 
@@ -50,8 +50,8 @@ public final class VhostResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "vhosts", this::all)
-                .add("GET", "vhosts/{vhost}", this::one)
+        routes.add("GET", "vhosts", this::listAll)
+                .add("GET", "vhosts/{vhost}", this::get)
                 .add("PUT", "vhosts/{vhost}", this::put)
                 .add("DELETE", "vhosts/{vhost}", this::delete)
                 .add("GET", "vhost-limits", this::allLimits)
@@ -69,32 +69,32 @@ public final class VhostResource {
                         selection);
     }
 
-    private HandlerResponse all(ControlRequest request) {
+    private HandlerResponse listAll(ControlRequest request) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         List<NodeReport> reports = reports(
                 request,
                 cluster,
                 Selection.ALL.withSamples(request, image.placements().size()));
-        return HandlerResponse.of(image.definitions().vhosts().values().stream()
+        return HandlerResponse.ok(image.definitions().vhosts().values().stream()
                 .map(vhost -> view(vhost, image, reports))
                 .toList());
     }
 
-    private HandlerResponse one(ControlRequest request) {
+    private HandlerResponse get(ControlRequest request) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         VhostDefinition vhost = image.definitions().vhost(request.vhost());
         if (vhost == null) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.of(view(
+        return HandlerResponse.ok(view(
                 vhost, image, reports(request, cluster, new Selection(vhost.name(), null).withSamples(request))));
     }
 
-    private static VhostView view(VhostDefinition vhost, ClusterImage image, List<NodeReport> nodes) {
+    private static VhostView view(VhostDefinition vhost, ClusterImage image, List<NodeReport> reports) {
         List<QueueReport> queues = new ArrayList<>();
-        nodes.forEach(node -> {
+        reports.forEach(node -> {
             if (node.queues() != null) {
                 node.queues().stream()
                         .filter(report -> report.vhost().equals(vhost.name().value()))
@@ -107,9 +107,9 @@ public final class VhostResource {
                 state.put(node.name().value(), "running");
             }
         });
-        QueueTotals totals = queues.isEmpty() ? null : Totals.totals(queues);
-        MessageStats stats = stats(vhost, nodes, queues);
-        List<ConnectionView> connections = OverviewResource.all(nodes, NodeReport::connections).stream()
+        QueueTotals totals = queues.isEmpty() ? null : Totals.queueTotals(queues);
+        MessageStats stats = stats(vhost, reports, queues);
+        List<ConnectionView> connections = OverviewResource.flatten(reports, NodeReport::connections).stream()
                 .filter(connection -> connection.vhost().equals(vhost.name().value()))
                 .toList();
         boolean isUnused = totals == null && connections.isEmpty();
@@ -129,79 +129,80 @@ public final class VhostResource {
                 totals == null ? null : totals.unacked(),
                 totals == null ? null : totals.unackedRate(),
                 isUnused ? null : Totals.sum(connections, ConnectionView::bytesReceived),
-                isUnused ? null : Totals.rate(connections, ConnectionView::bytesReceivedRate),
+                isUnused ? null : Totals.sumRates(connections, ConnectionView::bytesReceivedRate),
                 isUnused ? null : Totals.sum(connections, ConnectionView::bytesSent),
-                isUnused ? null : Totals.rate(connections, ConnectionView::bytesSentRate),
+                isUnused ? null : Totals.sumRates(connections, ConnectionView::bytesSentRate),
                 stats.counts().isEmpty() ? null : stats);
     }
 
-    private static MessageStats stats(VhostDefinition vhost, List<NodeReport> nodes, List<QueueReport> queues) {
-        List<MessageStats> ofChannels = new ArrayList<>();
-        OverviewResource.all(nodes, NodeReport::channels).forEach(channel -> {
+    private static MessageStats stats(VhostDefinition vhost, List<NodeReport> reports, List<QueueReport> queues) {
+        List<MessageStats> channelStats = new ArrayList<>();
+        OverviewResource.flatten(reports, NodeReport::channels).forEach(channel -> {
             if (channel.vhost().equals(vhost.name().value()) && channel.messageStats() != null) {
-                ofChannels.add(channel.messageStats());
+                channelStats.add(channel.messageStats());
             }
         });
-        return Totals.both(queues, ofChannels);
+        return Totals.combinedStats(queues, channelStats);
     }
 
     private HandlerResponse put(ControlRequest request) {
-        VhostName name = vhostToMake(request.part("vhost"));
+        VhostName name = parseVhostName(request.pathParam("vhost"));
         JsonNode body = request.json();
-        queueType(body.path(QUEUE_TYPE).asString(""));
+        parseQueueType(body.path(QUEUE_TYPE).asString(""));
         VhostDefinition current = resources.cluster().image().definitions().vhost(name);
         String description = body.has("description")
                 ? body.path("description").asString("")
                 : current == null ? "" : current.description();
-        List<String> tags = body.has("tags") ? tags(body.path("tags")) : current == null ? List.of() : current.tags();
-        HandlerResponse answer =
-                resources.put(request, new DefinitionChange.PutVhost(new VhostDefinition(name, description, tags)));
-        if (answer.status() == 201) {
+        List<String> tags =
+                body.has("tags") ? parseTags(body.path("tags")) : current == null ? List.of() : current.tags();
+        HandlerResponse response = resources.submitAndRespond(
+                request, new DefinitionChange.PutVhost(new VhostDefinition(name, description, tags)));
+        if (response.status() == 201) {
             addDefaults(request, name);
         }
-        storeSettings(request, name, body, answer.status() == 201);
+        storeSettings(request, name, body, response.status() == 201);
         UserName creator = request.permissionHolder();
-        if (answer.status() == 201 && creator != null) {
+        if (response.status() == 201 && creator != null) {
             // The user who creates a vhost gets all permissions in it.
-            resources.change(
+            resources.submit(
                     request,
                     new DefinitionChange.PutPermission(
-                            new PermissionDefinition(creator, name, EVERYTHING, EVERYTHING, EVERYTHING)));
+                            new PermissionDefinition(creator, name, MATCH_ALL, MATCH_ALL, MATCH_ALL)));
         }
-        return answer;
+        return response;
     }
 
     private void addDefaults(ControlRequest request, VhostName name) {
         DefinitionsImage image = resources.cluster().image().definitions();
         resources
-                .scope()
-                .newVhosts()
-                .changes(
+                .context()
+                .vhostInitializer()
+                .initialChanges(
                         name,
                         user -> image.user(user) != null,
-                        resources.scope().randomness())
-                .forEach(change -> resources.change(request, change));
+                        resources.context().randomness())
+                .forEach(change -> resources.submit(request, change));
     }
 
     private void storeSettings(ControlRequest request, VhostName name, JsonNode body, boolean isNew) {
         String type = body.path(QUEUE_TYPE).asString("");
-        boolean hasType = isNew ? namesQueueType(type) : body.has(QUEUE_TYPE);
+        boolean hasType = isNew ? specifiesQueueType(type) : body.has(QUEUE_TYPE);
         VhostSettings current = resources.cluster().image().definitions().vhostSettings(name);
-        VhostSettings wanted = current.with(
+        VhostSettings desired = current.withTracingAndQueueType(
                 body.has("tracing") ? body.path("tracing").asBoolean(false) : current.isTraced(),
-                hasType ? queueType(type) : current.defaultQueueType());
-        if (!wanted.equals(current)) {
-            resources.change(request, new DefinitionChange.SetVhostSettings(name, wanted));
+                hasType ? parseQueueType(type) : current.defaultQueueType());
+        if (!desired.equals(current)) {
+            resources.submit(request, new DefinitionChange.SetVhostSettings(name, desired));
         }
     }
 
     /** Whether this overrides the node's default for a new vhost. Exports and tools write "undefined" for none. */
-    public static boolean namesQueueType(String type) {
+    public static boolean specifiesQueueType(String type) {
         return !type.isEmpty() && !type.equals("undefined");
     }
 
     /** The default type from a request or a definitions file; null if it names none. */
-    public static @Nullable String queueType(String type) {
+    public static @Nullable String parseQueueType(String type) {
         return switch (type) {
             case "classic", "quorum" -> type;
             case "", "undefined" -> null;
@@ -211,7 +212,7 @@ public final class VhostResource {
         };
     }
 
-    private static VhostName vhostToMake(String name) {
+    private static VhostName parseVhostName(String name) {
         try {
             return new VhostName(name);
         } catch (IllegalArgumentException e) {
@@ -220,7 +221,7 @@ public final class VhostResource {
     }
 
     /** The tags, from a list or from a text with commas. */
-    public static List<String> tags(JsonNode tags) {
+    public static List<String> parseTags(JsonNode tags) {
         if (tags.isArray()) {
             return tags.values().stream().map(tag -> tag.asString("")).toList();
         }
@@ -231,16 +232,16 @@ public final class VhostResource {
     }
 
     private HandlerResponse delete(ControlRequest request) {
-        return resources.put(request, new DefinitionChange.DeleteVhost(request.vhost()));
+        return resources.submitAndRespond(request, new DefinitionChange.DeleteVhost(request.vhost()));
     }
 
     /** The limits of a vhost, by name. */
     static Map<String, Integer> limits(DefinitionsImage image, VhostName vhost) {
         ParameterDefinition parameter = image.parameter(vhost, LIMITS_COMPONENT, LIMITS_NAME);
-        return parameter != null && parameter.value() instanceof Map<?, ?> map ? Limits.shown(map) : Map.of();
+        return parameter != null && parameter.value() instanceof Map<?, ?> map ? Limits.toView(map) : Map.of();
     }
 
-    private static void add(List<VhostLimitsView> list, DefinitionsImage image, VhostName vhost) {
+    private static void addLimitsView(List<VhostLimitsView> list, DefinitionsImage image, VhostName vhost) {
         Map<String, Integer> limits = limits(image, vhost);
         if (!limits.isEmpty()) {
             list.add(new VhostLimitsView(vhost.value(), limits));
@@ -250,57 +251,59 @@ public final class VhostResource {
     private HandlerResponse allLimits(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
         List<VhostLimitsView> list = new ArrayList<>();
-        image.vhosts().keySet().forEach(vhost -> add(list, image, vhost));
-        return HandlerResponse.of(list);
+        image.vhosts().keySet().forEach(vhost -> addLimitsView(list, image, vhost));
+        return HandlerResponse.ok(list);
     }
 
     private HandlerResponse limitsOfVhost(ControlRequest request) {
-        DefinitionsImage image = resources.imageWith(request.vhost()).definitions();
+        DefinitionsImage image = resources.requireVhost(request.vhost()).definitions();
         List<VhostLimitsView> list = new ArrayList<>();
-        add(list, image, request.vhost());
-        return HandlerResponse.of(list);
+        addLimitsView(list, image, request.vhost());
+        return HandlerResponse.ok(list);
     }
 
     private HandlerResponse putLimit(ControlRequest request) {
-        JsonNode value = request.required("value");
-        String limit = request.part("limit");
-        if (!Limits.OF_VHOSTS.contains(limit)) {
+        JsonNode value = request.requiredField("value");
+        String limit = request.pathParam("limit");
+        if (!Limits.VHOST_LIMIT_NAMES.contains(limit)) {
             throw ControlApiException.badRequest(
                     "Validation failed\n\nUnrecognised terms [{<<\"" + limit + "\">>," + value + "}] in limits\n");
         }
         if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-            String shown = value.isString() ? "<<" + value + ">>" : value.toString();
+            String displayValue = value.isString() ? "<<" + value + ">>" : value.toString();
             throw ControlApiException.badRequest(
-                    "Validation failed\n\n" + limit + " should be a number, actually was " + shown + "\n");
+                    "Validation failed\n\n" + limit + " should be a number, actually was " + displayValue + "\n");
         }
-        Map<String, Object> limits = limitsToChange(request.vhost());
+        Map<String, Object> limits = mutableLimits(request.vhost());
         limits.put(limit, value.longValue());
-        return store(request, limits);
+        return storeLimits(request, limits);
     }
 
     private HandlerResponse deleteLimit(ControlRequest request) {
-        Map<String, Object> limits = limitsToChange(request.vhost());
-        return limits.remove(request.part("limit")) == null ? HandlerResponse.done() : store(request, limits);
+        Map<String, Object> limits = mutableLimits(request.vhost());
+        return limits.remove(request.pathParam("limit")) == null
+                ? HandlerResponse.noContent()
+                : storeLimits(request, limits);
     }
 
-    private Map<String, Object> limitsToChange(VhostName vhost) {
+    private Map<String, Object> mutableLimits(VhostName vhost) {
         DefinitionsImage image = resources.cluster().image().definitions();
         if (image.vhost(vhost) == null) {
-            throw ControlApiException.noVhost();
+            throw ControlApiException.vhostNotFound();
         }
         Map<String, Object> limits = new TreeMap<>();
         limits(image, vhost).forEach((key, value) -> limits.put(key, value.longValue()));
         return limits;
     }
 
-    private HandlerResponse store(ControlRequest request, Map<String, Object> limits) {
+    private HandlerResponse storeLimits(ControlRequest request, Map<String, Object> limits) {
         VhostName vhost = request.vhost();
-        resources.change(
+        resources.submit(
                 request,
                 limits.isEmpty()
                         ? new DefinitionChange.DeleteParameter(vhost, LIMITS_COMPONENT, LIMITS_NAME)
                         : new DefinitionChange.PutParameter(new ParameterDefinition(
                                 vhost, LIMITS_COMPONENT, LIMITS_NAME, Map.copyOf(limits), null)));
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 }

@@ -41,27 +41,27 @@ public final class DiagnosticsResource {
     }
 
     public void addTo(Routes routes) {
-        routes.addForOperator("GET", "node/log", request -> HandlerResponse.of(slice(request, NodeLog.lines())))
+        routes.addForOperator("GET", "node/log", request -> HandlerResponse.ok(slice(request, NodeLog.recentLines())))
                 .addForOperator("PUT", "node/log/level", DiagnosticsResource::setLevel)
                 .addForOperator("POST", "node/log/rotate", request -> rotate())
                 .addForOperator("GET", "node/events", this::events)
                 .addForOperator(
                         "GET",
                         "node/settings",
-                        request -> HandlerResponse.of(resources.scope().settings()))
+                        request -> HandlerResponse.ok(resources.context().settings()))
                 .addForOperator("GET", "node/runtime", request -> runtime())
-                .addForOperator("GET", "node/threads", request -> HandlerResponse.of(ThreadSample.all()))
+                .addForOperator("GET", "node/threads", request -> HandlerResponse.ok(ThreadSample.sampleAll()))
                 .addForOperator("GET", "node/interfaces", request -> interfaces())
                 .addForOperator("GET", "node/resolver", request -> resolver());
     }
 
-    private static <T> RecentItems.Slice<T> slice(ControlRequest request, RecentItems<T> recent) {
+    private static <T> RecentItems.Slice<T> slice(ControlRequest request, RecentItems<T> recentItems) {
         return request.query().containsKey("from")
-                ? recent.from(number(request, "from"))
-                : recent.last(number(request, "last"));
+                ? recentItems.readFrom(numberParam(request, "from"))
+                : recentItems.readLast(numberParam(request, "last"));
     }
 
-    private static long number(ControlRequest request, String name) {
+    private static long numberParam(ControlRequest request, String name) {
         String digits = request.query().getOrDefault(name, "0");
         if (!digits.matches("[0-9]{1,18}")) {
             throw ControlApiException.badRequest(name + ": " + Values.invalid("number", digits, "0 or more"));
@@ -70,16 +70,16 @@ public final class DiagnosticsResource {
     }
 
     private static HandlerResponse setLevel(ControlRequest request) {
-        String level = request.required("level").asString("");
+        String level = request.requiredField("level").asString("");
         if (!NodeLog.setLevel(level)) {
             throw ControlApiException.badRequest(Values.invalid("log level", level, "debug, info, warn, error or off"));
         }
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 
     private static HandlerResponse rotate() {
         try {
-            return HandlerResponse.of(Map.of("rotated", NodeLog.rotate()));
+            return HandlerResponse.ok(Map.of("rotated", NodeLog.rotate()));
         } catch (IOException e) {
             throw ControlApiException.badRequest("cannot rotate the log: " + Causes.describe(e));
         }
@@ -87,15 +87,15 @@ public final class DiagnosticsResource {
 
     private HandlerResponse events(ControlRequest request) {
         RecentItems.Slice<Message> slice =
-                slice(request, resources.scope().events().watch());
-        return HandlerResponse.of(new RecentItems.Slice<>(
-                slice.items().stream().map(DiagnosticsResource::event).toList(), slice.missed(), slice.next()));
+                slice(request, resources.context().events().watch());
+        return HandlerResponse.ok(new RecentItems.Slice<>(
+                slice.items().stream().map(DiagnosticsResource::toEventMap).toList(), slice.missed(), slice.next()));
     }
 
-    private static Map<Object, Object> event(Message message) {
+    private static Map<Object, Object> toEventMap(Message message) {
         Map<Object, Object> event =
                 new LinkedHashMap<>(Map.of("event", message.routingKey().replace('.', '_')));
-        if (JsonProperties.of(message.header()).get("headers") instanceof Map<?, ?> fields) {
+        if (JsonProperties.toMap(message.header()).get("headers") instanceof Map<?, ?> fields) {
             event.putAll(fields);
         }
         return event;
@@ -105,52 +105,52 @@ public final class DiagnosticsResource {
     record RuntimeInfo(long pid, String host, String log, List<String> arguments, Map<String, String> variables) {}
 
     private static HandlerResponse runtime() {
-        return HandlerResponse.of(new RuntimeInfo(
+        return HandlerResponse.ok(new RuntimeInfo(
                 ProcessHandle.current().pid(),
                 RabbitMqSettings.hostName(),
                 NodeLog.location(),
                 ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                        .map(SettingsRedactor::option)
+                        .map(SettingsRedactor::redactOption)
                         .toList(),
-                SettingsRedactor.variables(System.getenv())));
+                SettingsRedactor.redactVariables(System.getenv())));
     }
 
     private static HandlerResponse interfaces() {
         Map<String, Map<String, Object>> byName = new TreeMap<>();
         try {
             for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
-                Map<String, Object> facts = new LinkedHashMap<>();
-                byte[] hardware = each.getHardwareAddress();
-                if (hardware != null) {
-                    facts.put("hwaddr", HexFormat.ofDelimiter(":").formatHex(hardware));
+                Map<String, Object> details = new LinkedHashMap<>();
+                byte[] macAddress = each.getHardwareAddress();
+                if (macAddress != null) {
+                    details.put("hwaddr", HexFormat.ofDelimiter(":").formatHex(macAddress));
                 }
-                facts.put(
+                details.put(
                         "addr",
                         each.inetAddresses().map(InetAddress::getHostAddress).toList());
-                facts.put("mtu", each.getMTU());
-                facts.put("flags", each.isUp() ? "up" : "down");
-                byName.put(each.getName(), facts);
+                details.put("mtu", each.getMTU());
+                details.put("flags", each.isUp() ? "up" : "down");
+                byName.put(each.getName(), details);
             }
         } catch (SocketException e) {
             throw ControlApiException.unavailable("the network interfaces cannot be listed: " + e.getMessage());
         }
-        return HandlerResponse.of(byName);
+        return HandlerResponse.ok(byName);
     }
 
     /** Java asks the resolver of the system, so its files are the settings. */
     private static HandlerResponse resolver() {
-        Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("lookup", values("/etc/nsswitch.conf", "hosts:"));
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("lookup", readConfigValues("/etc/nsswitch.conf", "hosts:"));
         for (String key : List.of("nameserver", "search", "options")) {
-            facts.put(key, values("/etc/resolv.conf", key));
+            details.put(key, readConfigValues("/etc/resolv.conf", key));
         }
-        facts.put(
+        details.put(
                 "cache_seconds",
                 Objects.requireNonNullElse(Security.getProperty("networkaddress.cache.ttl"), "default"));
-        return HandlerResponse.of(facts);
+        return HandlerResponse.ok(details);
     }
 
-    private static List<String> values(String file, String key) {
+    private static List<String> readConfigValues(String file, String key) {
         try {
             return Files.readAllLines(Path.of(file)).stream()
                     .filter(line -> line.startsWith(key))

@@ -15,7 +15,7 @@ import java.util.List;
 /** The feature flags. */
 public final class FeatureResource {
     /** Scripts ask for these. They are always on. */
-    private static final List<FeatureView> OF_RABBITMQ = List.of(
+    private static final List<FeatureView> RABBITMQ_FLAGS = List.of(
             feature("classic_mirrored_queue_version", "Support setting version for classic mirrored queues"),
             feature("classic_queue_type_delivery_support", "Bug fix for classic queue deliveries using mixed versions"),
             feature("direct_exchange_routing_v2", "v2 direct exchange routing implementation"),
@@ -53,26 +53,26 @@ public final class FeatureResource {
 
     private HandlerResponse list(ControlRequest request) {
         FeatureFlags flags = new FeatureFlags(resources.cluster().image());
-        List<FeatureView> all = new ArrayList<>(OF_RABBITMQ);
-        for (Feature each : Feature.values()) {
-            String state = flags.isEnabled(each) ? "enabled" : "disabled";
-            all.add(new FeatureView(each.flag(), each.description(), "", state, "stable", "leveret"));
+        List<FeatureView> features = new ArrayList<>(RABBITMQ_FLAGS);
+        for (Feature feature : Feature.values()) {
+            String state = flags.isEnabled(feature) ? "enabled" : "disabled";
+            features.add(new FeatureView(feature.flag(), feature.description(), "", state, "stable", "leveret"));
         }
-        all.sort(Comparator.comparing(FeatureView::name));
-        return HandlerResponse.of(all);
+        features.sort(Comparator.comparing(FeatureView::name));
+        return HandlerResponse.ok(features);
     }
 
     private HandlerResponse enable(ControlRequest request) {
-        String name = request.part("flag");
-        for (Feature each : Feature.values()) {
-            if (each.flag().equals(name)) {
-                resources.require(each);
-                return HandlerResponse.done();
+        String name = request.pathParam("flag");
+        for (Feature feature : Feature.values()) {
+            if (feature.flag().equals(name)) {
+                resources.requireFeature(feature);
+                return HandlerResponse.noContent();
             }
         }
-        if (OF_RABBITMQ.stream().noneMatch(each -> each.name().equals(name))) {
+        if (RABBITMQ_FLAGS.stream().noneMatch(feature -> feature.name().equals(name))) {
             throw ControlApiException.badRequest("there is no feature flag '" + name + "'");
         }
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /** Removes a node that is down from the cluster. The caller must accept what is lost by that. */
 public final class ForgetResource {
     private static final Logger LOG = LoggerFactory.getLogger(ForgetResource.class);
-    private static final int NAMED_MAX = 5;
+    private static final int MAX_LISTED_QUEUES = 5;
 
     private final ResourceContext resources;
 
@@ -36,39 +36,42 @@ public final class ForgetResource {
         routes.add(
                         "GET",
                         "nodes/{node}/only-copies",
-                        request -> answer(AtRiskQueue.of(imageWith(request), node(request))))
-                .add("DELETE", "nodes/{node}", this::forget)
+                        request -> toResponse(AtRiskQueue.of(requireMember(request), nodeName(request))))
+                .add("DELETE", "nodes/{node}", this::forgetNode)
                 .add(
                         "GET",
                         "node/process/members/{node}/only-copies",
-                        request -> NodeResource.answered(() -> answer(storedOnlyCopies(request))))
+                        request -> NodeResource.withErrorMapping(() -> toResponse(storedAtRiskQueues(request))))
                 .add(
                         "DELETE",
                         "node/process/members/{node}",
-                        request -> NodeResource.answered(() -> forgetOffline(request)));
+                        request -> NodeResource.withErrorMapping(() -> forgetOffline(request)));
     }
 
-    private static NodeName node(ControlRequest request) {
-        return new NodeName(request.part("node"));
+    private static NodeName nodeName(ControlRequest request) {
+        return new NodeName(request.pathParam("node"));
     }
 
-    private ClusterImage imageWith(ControlRequest request) {
-        ClusterImage image = Await.result(resources.writable().store().clusterUpToDate());
-        if (!image.isMember(node(request))) {
+    private ClusterImage requireMember(ControlRequest request) {
+        ClusterImage image = Await.result(resources.requireWritable().store().clusterUpToDate());
+        if (!image.isMember(nodeName(request))) {
             throw ControlApiException.notFound();
         }
         return image;
     }
 
-    private HandlerResponse forget(ControlRequest request) {
-        NodeName node = node(request);
-        ClusterImage image = imageWith(request);
+    private HandlerResponse forgetNode(ControlRequest request) {
+        NodeName node = nodeName(request);
+        ClusterImage image = requireMember(request);
         if (image.isLive(node)) {
             throw ControlApiException.badRequest("the node is running");
         }
-        List<AtRiskQueue> lost = AtRiskQueue.of(image, node);
-        refuseIfAny(node, lost.stream().filter(accepted(request).negate()).toList(), "--force");
-        MetadataStore store = resources.writable().store();
+        List<AtRiskQueue> atRiskQueues = AtRiskQueue.of(image, node);
+        rejectIfDataLoss(
+                node,
+                atRiskQueues.stream().filter(acceptedLosses(request).negate()).toList(),
+                "--force");
+        MetadataStore store = resources.requireWritable().store();
         if (image.node(node) == null) {
             // It has never been up, and only a node with a record can be forgotten. A witness gets no queue meanwhile.
             Await.outcome(
@@ -77,61 +80,69 @@ public final class ForgetResource {
         }
         Await.outcome(store.propose(new ClusterCommand.ForgetNode(node)));
         LOG.warn("node {} was removed from the cluster (forget_cluster_node)", node);
-        lost.forEach(each -> LOG.warn("queue {} has lost the messages that only node {} had", each.queue(), node));
+        atRiskQueues.forEach(
+                queue -> LOG.warn("queue {} has lost the messages that only node {} had", queue.queue(), node));
         // The operator may stop the next node at once.
-        Await.result(store.voteEnded(node));
-        return answer(lost);
+        Await.result(store.whenVoterRemoved(node));
+        return toResponse(atRiskQueues);
     }
 
-    private List<AtRiskQueue> storedOnlyCopies(ControlRequest request) {
-        ClusterImage image = resources.node().member().storedMetadata();
-        if (image.node(node(request)) == null) {
+    private List<AtRiskQueue> storedAtRiskQueues(ControlRequest request) {
+        ClusterImage image = resources.node().memberControl().storedMetadata();
+        if (image.node(nodeName(request)) == null) {
             throw ControlApiException.notFound();
         }
-        return AtRiskQueue.of(image, node(request));
+        return AtRiskQueue.of(image, nodeName(request));
     }
 
     /** The broker is stopped, and the majority is gone. The node is forgotten by a forced start. */
     private HandlerResponse forgetOffline(ControlRequest request) {
-        List<AtRiskQueue> lost = storedOnlyCopies(request);
-        refuseIfAny(
-                node(request), lost.stream().filter(accepted(request).negate()).toList(), "--offline --force");
-        resources.node().member().forgetOffline(node(request));
-        return answer(lost);
+        List<AtRiskQueue> atRiskQueues = storedAtRiskQueues(request);
+        rejectIfDataLoss(
+                nodeName(request),
+                atRiskQueues.stream().filter(acceptedLosses(request).negate()).toList(),
+                "--offline --force");
+        resources.node().memberControl().forgetOffline(nodeName(request));
+        return toResponse(atRiskQueues);
     }
 
-    private static Predicate<AtRiskQueue> accepted(ControlRequest request) {
+    private static Predicate<AtRiskQueue> acceptedLosses(ControlRequest request) {
         return switch (request.query().getOrDefault("lose", "nothing")) {
-            case "nothing" -> each -> false;
-            case "unmirrored" -> each -> each.kind() == AtRiskQueue.Kind.UNMIRRORED;
-            case "anything" -> each -> true;
+            case "nothing" -> queue -> false;
+            case "unmirrored" -> queue -> queue.kind() == AtRiskQueue.Kind.UNMIRRORED;
+            case "anything" -> queue -> true;
             default -> throw ControlApiException.badRequest("'lose' must be nothing, unmirrored or anything");
         };
     }
 
-    private static void refuseIfAny(NodeName node, List<AtRiskQueue> copies, String options) {
-        if (!copies.isEmpty()) {
+    private static void rejectIfDataLoss(NodeName node, List<AtRiskQueue> atRiskQueues, String options) {
+        if (!atRiskQueues.isEmpty()) {
             throw ControlApiException.badRequest(node
                     + " is not forgotten, because confirmed messages could go missing from "
-                    + copies.stream().limit(NAMED_MAX).map(AtRiskQueue::queue).toList()
-                    + (copies.size() > NAMED_MAX ? " and " + (copies.size() - NAMED_MAX) + " more" : "")
+                    + atRiskQueues.stream()
+                            .limit(MAX_LISTED_QUEUES)
+                            .map(AtRiskQueue::queue)
+                            .toList()
+                    + (atRiskQueues.size() > MAX_LISTED_QUEUES
+                            ? " and " + (atRiskQueues.size() - MAX_LISTED_QUEUES) + " more"
+                            : "")
                     + ". Start the nodes that are down and use reset, which saves the messages, or give them up with 'leveretctl forget_cluster_node "
                     + options + " "
                     + node + "'");
         }
     }
 
-    private static HandlerResponse answer(List<AtRiskQueue> copies) {
-        return HandlerResponse.of(Map.of(
+    private static HandlerResponse toResponse(List<AtRiskQueue> atRiskQueues) {
+        return HandlerResponse.ok(Map.of(
                 "only_copies",
-                copies.stream()
-                        .map(each -> Map.of(
+                atRiskQueues.stream()
+                        .map(queue -> Map.of(
                                 "vhost",
-                                each.queue().vhost().value(),
+                                queue.queue().vhost().value(),
                                 "name",
-                                each.queue().value(),
+                                queue.queue().value(),
                                 "kind",
-                                each.kind().name().toLowerCase(Locale.ROOT)))
+                                queue.kind().name().toLowerCase(Locale.ROOT)))
                         .toList()));
     }
 }

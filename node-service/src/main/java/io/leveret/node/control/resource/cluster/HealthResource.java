@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /** The health checks for monitoring. They answer 200 or 503, with a sentence. */
 public final class HealthResource {
-    private static final Map<String, Double> DAYS =
+    private static final Map<String, Double> DAYS_PER_UNIT =
             Map.of("days", 1.0, "weeks", 7.0, "months", 365 / 12.0, "years", 365.0);
     /** Other names that RabbitMQ takes for its listeners. */
     private static final Map<String, String> PROTOCOL_ALIASES = Map.of(
@@ -48,7 +48,7 @@ public final class HealthResource {
 
     private static final String NETWORK_PROBLEMS = "network_problems";
 
-    private static final DateTimeFormatter TIMES =
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneOffset.UTC);
 
     private final ResourceContext resources;
@@ -60,32 +60,32 @@ public final class HealthResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "healthchecks/node", request -> node(localName()))
-                .add("GET", "healthchecks/node/{node}", request -> node(request.part("node")))
+        routes.add("GET", "healthchecks/node", request -> checkNode(localName()))
+                .add("GET", "healthchecks/node/{node}", request -> checkNode(request.pathParam("node")))
                 .add("GET", "health/checks/alarms", request -> alarms())
-                .add("GET", "health/checks/local-alarms", request -> localAlarms())
-                .add("GET", "health/checks/certificate-expiration/{within}/{unit}", this::certificates)
-                .add("GET", "health/checks/port-listener/{port}", this::port)
-                .add("GET", "health/checks/protocol-listener/{protocol}", this::protocol)
+                .add("GET", "health/checks/local-alarms", request -> checkLocalAlarms())
+                .add("GET", "health/checks/certificate-expiration/{within}/{unit}", this::checkCertificates)
+                .add("GET", "health/checks/port-listener/{port}", this::checkPort)
+                .add("GET", "health/checks/protocol-listener/{protocol}", this::checkProtocol)
                 .add("GET", "health/checks/virtual-hosts", request -> ok())
-                .add("GET", "health/checks/network-partitions", request -> networkPartitions())
-                .add("GET", "health/checks/node-is-mirror-sync-critical", request -> mirrorSyncCritical())
-                .add("GET", "health/checks/node-is-quorum-critical", request -> quorumCritical());
+                .add("GET", "health/checks/network-partitions", request -> checkNetworkPartitions())
+                .add("GET", "health/checks/node-is-mirror-sync-critical", request -> checkMirrorSyncCritical())
+                .add("GET", "health/checks/node-is-quorum-critical", request -> checkQuorumCritical());
     }
 
     private String localName() {
-        return resources.scope().store().localNode().value();
+        return resources.context().store().localNode().value();
     }
 
     private static HandlerResponse ok() {
-        return HandlerResponse.of(Map.of("status", "ok"));
+        return HandlerResponse.ok(Map.of("status", "ok"));
     }
 
     private static HandlerResponse failed(Map<String, Object> body) {
         return new HandlerResponse(503, body, Map.of());
     }
 
-    private HandlerResponse node(String name) {
+    private HandlerResponse checkNode(String name) {
         ClusterImage image = resources.cluster().image();
         NodeName node = new NodeName(name);
         if (image.node(node) == null) {
@@ -94,32 +94,33 @@ public final class HealthResource {
         if (!image.isLive(node)) {
             return failed(Map.of("status", "failed", "reason", "node " + name + " is down"));
         }
-        if (name.equals(localName()) && resources.scope().peerLinks().broken().isEmpty()) {
-            return localAlarms();
+        if (name.equals(localName())
+                && resources.context().peerLinks().brokenPeers().isEmpty()) {
+            return checkLocalAlarms();
         }
         List<NodeReport> reports = resources.cluster().reports(Set.of(Part.NODE), Selection.ALL);
         String brokenLinks = new ConnectivityReader(resources.cluster(), image)
-                .from(reports).brokenLinks().stream()
+                .fromReports(reports).brokenLinks().stream()
                         .filter(link -> link.involves(name))
                         .map(BrokenLink::describe)
                         .collect(Collectors.joining(" "));
         if (!brokenLinks.isEmpty()) {
             return failed(Map.of("status", "failed", "reason", brokenLinks));
         }
-        List<NodeReport> own =
+        List<NodeReport> nodeReports =
                 reports.stream().filter(report -> report.node().equals(name)).toList();
-        return own.isEmpty()
+        return nodeReports.isEmpty()
                 ? failed(Map.of("status", "failed", "reason", "node " + name + " does not answer"))
-                : alarms(own, "on the node");
+                : alarms(nodeReports, "on the node");
     }
 
     /** Whether all live nodes are known to reach each other. */
-    private HandlerResponse networkPartitions() {
-        if (!resources.scope().store().hasMajority()) {
+    private HandlerResponse checkNetworkPartitions() {
+        if (!resources.context().store().hasMajority()) {
             return failed(Map.of("status", "failed", "reason", QuorumRisk.PAUSED.reason()));
         }
         Connectivity connectivity = probe(resources.cluster().image());
-        return connectivity.isComplete()
+        return connectivity.isFullyConnected()
                 ? ok()
                 : failed(Map.of(
                         "status",
@@ -139,51 +140,53 @@ public final class HealthResource {
     }
 
     /** The alarms of this node, without a request to the others. */
-    private HandlerResponse localAlarms() {
-        NodeReport own = Await.result(resources.cluster().local(Set.of(Part.NODE), Selection.ALL));
-        return alarms(List.of(own), "on the node");
+    private HandlerResponse checkLocalAlarms() {
+        NodeReport localReport = Await.result(resources.cluster().localReport(Set.of(Part.NODE), Selection.ALL));
+        return alarms(List.of(localReport), "on the node");
     }
 
-    private static HandlerResponse alarms(List<NodeReport> reports, String where) {
+    private static HandlerResponse alarms(List<NodeReport> reports, String location) {
         List<Map<String, String>> alarms =
                 reports.stream().flatMap(HealthResource::alarms).toList();
         return alarms.isEmpty()
                 ? ok()
-                : failed(Map.of("status", "failed", "reason", "There are alarms in effect " + where, "alarms", alarms));
+                : failed(Map.of(
+                        "status", "failed", "reason", "There are alarms in effect " + location, "alarms", alarms));
     }
 
     private static Stream<Map<String, String>> alarms(NodeReport report) {
-        NodeFigures figures = report.figures();
-        if (figures == null) {
+        NodeFigures stats = report.figures();
+        if (stats == null) {
             return Stream.of();
         }
-        Stream<String> memory = Boolean.TRUE.equals(figures.isMemoryAlarm()) ? Stream.of("memory") : Stream.of();
-        Stream<String> disk = Boolean.TRUE.equals(figures.isDiskAlarm()) ? Stream.of("disk space") : Stream.of();
-        Stream<String> hang = Boolean.TRUE.equals(figures.isDiskHanging()) ? Stream.of("disk response") : Stream.of();
-        return Stream.of(memory, disk, hang)
+        Stream<String> memory = Boolean.TRUE.equals(stats.isMemoryAlarm()) ? Stream.of("memory") : Stream.of();
+        Stream<String> disk = Boolean.TRUE.equals(stats.isDiskAlarm()) ? Stream.of("disk space") : Stream.of();
+        Stream<String> diskStall =
+                Boolean.TRUE.equals(stats.isDiskHanging()) ? Stream.of("disk response") : Stream.of();
+        return Stream.of(memory, disk, diskStall)
                 .flatMap(each -> each)
                 .map(resource -> Map.of("node", report.node(), "resource", resource));
     }
 
-    private HandlerResponse certificates(ControlRequest request) {
-        Double days = DAYS.get(request.part("unit"));
-        if (!request.part("within").matches("[0-9]{1,5}") || days == null) {
+    private HandlerResponse checkCertificates(ControlRequest request) {
+        Double days = DAYS_PER_UNIT.get(request.pathParam("unit"));
+        if (!request.pathParam("within").matches("[0-9]{1,5}") || days == null) {
             throw ControlApiException.badRequest("Invalid expiration value.");
         }
-        double seconds = Integer.parseInt(request.part("within"))
+        double seconds = Integer.parseInt(request.pathParam("within"))
                 * days
                 * Duration.ofDays(1).toSeconds();
-        Instant by = Instant.ofEpochMilli(clock.currentTimeMillis()).plusSeconds((long) seconds);
-        List<Map<String, Object>> expired = resources.scope().certificates().read().stream()
-                .filter(each -> each.isExpiringBy(by))
-                .map(this::expiring)
+        Instant deadline = Instant.ofEpochMilli(clock.currentTimeMillis()).plusSeconds((long) seconds);
+        List<Map<String, Object>> expired = resources.context().certificates().read().stream()
+                .filter(certificates -> certificates.isExpiringBy(deadline))
+                .map(this::describeExpiring)
                 .toList();
         return expired.isEmpty()
                 ? ok()
                 : failed(Map.of("status", "failed", "reason", "Certificates expiring", "expired", expired));
     }
 
-    private Map<String, Object> expiring(ListenerCertificates listener) {
+    private Map<String, Object> describeExpiring(ListenerCertificates listener) {
         return Map.of(
                 "node",
                 localName(),
@@ -196,53 +199,61 @@ public final class HealthResource {
                 "certfile",
                 listener.file(),
                 "certfile_expires_on",
-                shown(listener.expire()),
+                formatTimes(listener.expiryTimes()),
                 "cacertfile",
-                listener.authoritiesFile(),
+                listener.caFile(),
                 "cacertfile_expires_on",
-                shown(listener.authoritiesExpire()));
+                formatTimes(listener.caExpiryTimes()));
     }
 
-    private static List<String> shown(List<Instant> times) {
-        return times.stream().map(TIMES::format).toList();
+    private static List<String> formatTimes(List<Instant> times) {
+        return times.stream().map(TIMESTAMP_FORMAT::format).toList();
     }
 
-    private HandlerResponse port(ControlRequest request) {
-        if (!request.part("port").matches("[0-9]{1,5}")) {
+    private HandlerResponse checkPort(ControlRequest request) {
+        if (!request.pathParam("port").matches("[0-9]{1,5}")) {
             throw ControlApiException.badRequest("Invalid port");
         }
-        int port = Integer.parseInt(request.part("port"));
-        List<Integer> ports = resources.scope().listeners().open().stream()
+        int port = Integer.parseInt(request.pathParam("port"));
+        List<Integer> ports = resources.context().listeners().openListeners().stream()
                 .map(ListenerView::port)
                 .toList();
         return ports.contains(port)
-                ? HandlerResponse.of(Map.of("status", "ok", "port", port))
+                ? HandlerResponse.ok(Map.of("status", "ok", "port", port))
                 : failed(Map.of("status", "failed", "reason", "No active listener", "missing", port, "ports", ports));
     }
 
-    private HandlerResponse protocol(ControlRequest request) {
-        String asked = request.part("protocol");
-        String protocol = asked.startsWith("amqp0") ? "amqp" : PROTOCOL_ALIASES.getOrDefault(asked, asked);
-        List<String> protocols = resources.scope().listeners().open().stream()
+    private HandlerResponse checkProtocol(ControlRequest request) {
+        String requested = request.pathParam("protocol");
+        String protocol = requested.startsWith("amqp0") ? "amqp" : PROTOCOL_ALIASES.getOrDefault(requested, requested);
+        List<String> protocols = resources.context().listeners().openListeners().stream()
                 .map(ListenerView::protocol)
                 .toList();
         return protocols.contains(protocol)
-                ? HandlerResponse.of(Map.of("status", "ok", "protocol", protocol))
+                ? HandlerResponse.ok(Map.of("status", "ok", "protocol", protocol))
                 : failed(Map.of(
-                        "status", "failed", "reason", "No active listener", "missing", asked, "protocols", protocols));
+                        "status",
+                        "failed",
+                        "reason",
+                        "No active listener",
+                        "missing",
+                        requested,
+                        "protocols",
+                        protocols));
     }
 
     /** Whether a mirrored queue would stop or lack messages if this node stopped. */
-    private HandlerResponse mirrorSyncCritical() {
-        MetadataStore store = resources.scope().store();
+    private HandlerResponse checkMirrorSyncCritical() {
+        MetadataStore store = resources.context().store();
         ClusterImage image = resources.cluster().image();
         boolean hasMajority = store.hasMajority();
-        Connectivity connectivity = hasMajority ? probe(image) : Connectivity.COMPLETE;
-        DepartureForecast stop = new DepartureForecast(
+        Connectivity connectivity = hasMajority ? probe(image) : Connectivity.FULLY_CONNECTED;
+        DepartureForecast stopForecast = new DepartureForecast(
                 image, connectivity, DepartureForecast.Departure.STOP, List.of(store.localNode()));
         // A synchronised mirror is of no use if the remaining nodes cannot promote it.
-        boolean isConnected = stop.remainingProblems().isEmpty();
-        List<QueueCondition> critical = hasMajority && isConnected ? stop.mirrorCritical() : stop.mirrored();
+        boolean isConnected = stopForecast.remainingProblems().isEmpty();
+        List<QueueCondition> critical =
+                hasMajority && isConnected ? stopForecast.mirrorCriticalQueues() : stopForecast.mirroredQueues();
         String reason = hasMajority
                 ? "There are classic mirrored queues without online synchronised mirrors"
                 : "This node has no majority, so it cannot tell whether its queues have online synchronised mirrors";
@@ -254,19 +265,19 @@ public final class HealthResource {
                         "reason",
                         isConnected ? reason : QuorumRisk.NETWORK_PROBLEMS,
                         "queues",
-                        named(critical),
+                        describe(critical),
                         NETWORK_PROBLEMS,
                         connectivity.problems()));
     }
 
-    private HandlerResponse quorumCritical() {
+    private HandlerResponse checkQuorumCritical() {
         ClusterImage image = resources.cluster().image();
-        MetadataStore store = resources.scope().store();
+        MetadataStore store = resources.context().store();
         boolean hasMajority = store.hasMajority();
-        Connectivity connectivity = hasMajority ? probe(image) : Connectivity.COMPLETE;
+        Connectivity connectivity = hasMajority ? probe(image) : Connectivity.FULLY_CONNECTED;
         QuorumRisk risk = hasMajority
                 ? QuorumRisk.ofStop(
-                        store.localNode(), resources.scope().voters().get(), image, connectivity)
+                        store.localNode(), resources.context().voters().get(), image, connectivity)
                 : QuorumRisk.PAUSED;
         if (risk == null) {
             return ok();
@@ -278,19 +289,21 @@ public final class HealthResource {
                 "reason",
                 risk.reason(),
                 "queues",
-                named(risk.queues()),
+                describe(risk.queues()),
                 "lasting",
-                risk.isLasting(),
+                risk.isPermanent(),
                 NETWORK_PROBLEMS,
                 connectivity.problems()));
     }
 
-    private static List<Map<String, String>> named(List<QueueCondition> queues) {
-        return queues.stream().map(each -> named(each.definition())).toList();
+    private static List<Map<String, String>> describe(List<QueueCondition> queues) {
+        return queues.stream()
+                .map(condition -> describe(condition.definition()))
+                .toList();
     }
 
     /** Release 0.3.0 called the virtual host {@code vhost}. */
-    private static Map<String, String> named(QueueDefinition queue) {
+    private static Map<String, String> describe(QueueDefinition queue) {
         String name = queue.name().value();
         String vhost = queue.name().vhost().value();
         return Map.of(

@@ -28,33 +28,34 @@ public final class LeaderResource {
 
     private HandlerResponse move(ControlRequest request) {
         QueueName name = QueueResource.name(request);
-        ControlContext scope = resources.writable();
-        RequestForwarder nodes = new RequestForwarder(resources.cluster());
-        QueuePlacement queue = nodes.queue(name);
-        NodeName to = nodes.running(request.required("node").asString(""));
-        if (nodes.leader(queue).equals(to)) {
-            return HandlerResponse.done();
+        ControlContext context = resources.requireWritable();
+        RequestForwarder forwarder = new RequestForwarder(resources.cluster());
+        QueuePlacement queue = forwarder.requireQueue(name);
+        NodeName target =
+                forwarder.requireLiveNode(request.requiredField("node").asString(""));
+        if (forwarder.requireLeader(queue).equals(target)) {
+            return HandlerResponse.noContent();
         }
-        if (!Await.result(scope.planner().moveLeader(name, to))) {
+        if (!Await.result(context.planner().moveLeader(name, target))) {
             throw ControlApiException.badRequest(
-                    to + " cannot lead queue " + name + ": " + obstacle(queue, to, nodes.image()));
+                    target + " cannot lead queue " + name + ": " + refusalReason(queue, target, forwarder.image()));
         }
-        QueuePlacement after = resources.cluster().image().placement(name);
-        if (after == null || !after.isLedBy(to)) {
-            throw ControlApiException.badRequest(
-                    "the copies of queue " + name + " changed meanwhile, and " + to + " does not lead it. Try again");
+        QueuePlacement updated = resources.cluster().image().placement(name);
+        if (updated == null || !updated.isLedBy(target)) {
+            throw ControlApiException.badRequest("the copies of queue " + name + " changed meanwhile, and " + target
+                    + " does not lead it. Try again");
         }
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 
-    private static String obstacle(QueuePlacement queue, NodeName to, ClusterImage image) {
-        if (queue.replica(to) == null) {
+    private static String refusalReason(QueuePlacement queue, NodeName target, ClusterImage image) {
+        if (queue.replica(target) == null) {
             return "it has no mirror of the queue. Add one with a policy";
         }
-        if (!queue.isInSync(to)) {
+        if (!queue.isInSync(target)) {
             return "its mirror is not in sync. Synchronise it first";
         }
-        return image.isDraining(to)
+        return image.isDraining(target)
                 ? "it is drained. Revive it first"
                 : "the queue's policy does not allow a replica there";
     }

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Drains and revives nodes, and spreads the replicas and leaders of queues. */
 public final class MaintenanceResource {
-    private static final long MEASURE_SECONDS = 2;
-    private static final String OWN = "/node/maintenance";
+    private static final long LOAD_SAMPLE_SECONDS = 2;
+    private static final String LOCAL_PATH = "/node/maintenance";
     private static final String SYNC = "sync";
     private static final String LEADERS_ONLY = "leaders-only";
 
@@ -54,108 +54,111 @@ public final class MaintenanceResource {
         routes.add("GET", "node/maintenance", request -> progress(request.flag(SYNC)))
                 .add("PUT", "node/maintenance", this::drain)
                 .add("DELETE", "node/maintenance", request -> setDraining(false))
-                .add("GET", "maintenance", request -> ofAllNodes())
+                .add("GET", "maintenance", request -> progressOfAllNodes())
                 .add("GET", "nodes/{node}/maintenance", atNode(() -> progress(false)))
                 .add("PUT", "nodes/{node}/maintenance", atNode(() -> setDraining(true)))
                 .add("DELETE", "nodes/{node}/maintenance", atNode(() -> setDraining(false)))
                 .add(
                         "GET",
                         "rebalance/queues",
-                        request -> HandlerResponse.of(rebalancePlan(request).leaders()))
-                .add("GET", "rebalance/plan", request -> HandlerResponse.of(rebalancePlan(request)))
+                        request -> HandlerResponse.ok(rebalancePlan(request).leaders()))
+                .add("GET", "rebalance/plan", request -> HandlerResponse.ok(rebalancePlan(request)))
                 .add("GET", "rebalance/progress", request -> rebalanceProgress())
                 .add("POST", "rebalance/queues", this::rebalance)
                 .add("DELETE", "rebalance/queues", request -> cancelRebalance());
     }
 
     private HandlerResponse drain(ControlRequest request) {
-        HandlerResponse answer = setDraining(true);
+        HandlerResponse response = setDraining(true);
         if (request.flag(SYNC)) {
             Await.result(MirrorSyncResource.start(
-                    resources.scope(), resources.cluster().image(), SyncRequest.ALL));
+                    resources.context(), resources.cluster().image(), SyncRequest.ALL));
         }
-        return answer;
+        return response;
     }
 
     private HandlerResponse setDraining(boolean isDraining) {
-        MetadataStore store = resources.writable().store();
+        MetadataStore store = resources.requireWritable().store();
         Await.outcome(store.propose(new ClusterCommand.SetDraining(store.localNode(), isDraining)));
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 
     /** The same as {@code node/maintenance}, for the node that the path names. */
-    private Routes.Handler atNode(Supplier<HandlerResponse> here) {
+    private Routes.Handler atNode(Supplier<HandlerResponse> localHandler) {
         return request -> {
-            RequestForwarder nodes = new RequestForwarder(resources.cluster());
-            return nodes.at(nodes.running(request.part("node")), request, OWN, here);
+            RequestForwarder forwarder = new RequestForwarder(resources.cluster());
+            return forwarder.handleOrForward(
+                    forwarder.requireLiveNode(request.pathParam("node")), request, LOCAL_PATH, localHandler);
         };
     }
 
     /** By the name of each node that answers soon. */
-    private HandlerResponse ofAllNodes() {
+    private HandlerResponse progressOfAllNodes() {
         ClusterView cluster = resources.cluster();
-        Map<String, @Nullable Object> all = new TreeMap<>();
-        cluster.glances(new RequestForwarder(cluster).others(), OWN)
-                .forEach((node, told) -> all.put(node.value(), told));
-        all.put(cluster.scope().store().localNode().value(), progress(false).body());
-        return HandlerResponse.of(all);
+        Map<String, @Nullable Object> progressByNode = new TreeMap<>();
+        cluster.tryGetAll(new RequestForwarder(cluster).otherLiveNodes(), LOCAL_PATH)
+                .forEach((node, status) -> progressByNode.put(node.value(), status));
+        progressByNode.put(
+                cluster.context().store().localNode().value(), progress(false).body());
+        return HandlerResponse.ok(progressByNode);
     }
 
     /** @param isSynchronising mirrors that are not in sync will be, so that their queues can move */
     private HandlerResponse progress(boolean isSynchronising) {
-        ControlContext scope = resources.scope();
+        ControlContext context = resources.context();
         ClusterImage image = resources.cluster().image();
-        NodeName self = scope.store().localNode();
+        NodeName self = context.store().localNode();
         DrainForecast drain = DrainForecast.of(image, self, isSynchronising);
-        NodeReport own = Await.result(resources.cluster().local(Set.of(Part.CONNECTIONS), ClusterView.Selection.ALL));
-        return HandlerResponse.of(new MaintenanceView(
+        NodeReport localReport =
+                Await.result(resources.cluster().localReport(Set.of(Part.CONNECTIONS), ClusterView.Selection.ALL));
+        return HandlerResponse.ok(new MaintenanceView(
                 image.isDraining(self),
-                Objects.requireNonNull(own.connections()).size(),
-                drain.moving(),
-                scope.bridges().leaving(),
-                drain.staying().stream().map(QueueName::toString).toList()));
+                Objects.requireNonNull(localReport.connections()).size(),
+                drain.movableCount(),
+                context.bridges().pendingHandoverCount(),
+                drain.unmovableQueues().stream().map(QueueName::toString).toList()));
     }
 
     private HandlerResponse rebalanceProgress() {
-        RebalanceProgress last = resources
-                .scope()
+        RebalanceProgress lastProgress = resources
+                .context()
                 .planner()
                 .rebalanceProgress(() -> resources.cluster().image());
-        if (last == null) {
+        if (lastProgress == null) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.of(last);
+        return HandlerResponse.ok(lastProgress);
     }
 
     private RebalancePlan rebalancePlan(ControlRequest request) {
         ToLongFunction<QueueName> weights = weights(request);
         return resources
-                .scope()
+                .context()
                 .planner()
                 .rebalancePlan(resources.cluster().image(), weights, !request.flag(LEADERS_ONLY));
     }
 
     private HandlerResponse rebalance(ControlRequest request) {
-        Await.result(resources.writable().planner().rebalance(weights(request), !request.flag(LEADERS_ONLY)));
-        return HandlerResponse.done();
+        Await.result(resources.requireWritable().planner().rebalance(weights(request), !request.flag(LEADERS_ONLY)));
+        return HandlerResponse.noContent();
     }
 
     private HandlerResponse cancelRebalance() {
-        return HandlerResponse.of(
-                Map.of("cancelled", Await.result(resources.writable().planner().cancelRebalance())));
+        return HandlerResponse.ok(Map.of(
+                "cancelled", Await.result(resources.requireWritable().planner().cancelRebalance())));
     }
 
     private ToLongFunction<QueueName> weights(ControlRequest request) {
         BoundedPattern vhosts = pattern(request, "vhost-pattern");
         BoundedPattern queues = pattern(request, "queue-pattern");
-        String by = request.query().getOrDefault("by", "number");
+        String mode = request.query().getOrDefault("by", "number");
         Map<QueueName, Long> weights = new HashMap<>();
-        switch (by) {
-            case "number" -> resources.cluster().image().placements().keySet().forEach(each -> weights.put(each, 1L));
-            case "load" -> weights.putAll(loads());
-            default -> throw ControlApiException.badRequest(Values.invalid("rebalance mode", by, "number or load"));
+        switch (mode) {
+            case "number" -> resources.cluster().image().placements().keySet().forEach(queue -> weights.put(queue, 1L));
+            case "load" -> weights.putAll(measureLoads());
+            default -> throw ControlApiException.badRequest(Values.invalid("rebalance mode", mode, "number or load"));
         }
-        weights.keySet().removeIf(each -> !vhosts.isIn(each.vhost().value()) || !queues.isIn(each.value()));
+        weights.keySet().removeIf(queue -> !vhosts.isIn(queue.vhost().value()) || !queues.isIn(queue.value()));
         return queue -> weights.getOrDefault(queue, 0L);
     }
 
@@ -168,26 +171,26 @@ public final class MaintenanceResource {
     }
 
     /** How many messages enter and leave each queue in the next moments. */
-    private Map<QueueName, Long> loads() {
-        Map<QueueName, Long> before = traffic();
+    private Map<QueueName, Long> measureLoads() {
+        Map<QueueName, Long> before = messageTotals();
         try {
-            Pause.millis(TimeUnit.SECONDS.toMillis(MEASURE_SECONDS));
+            Pause.sleepMillis(TimeUnit.SECONDS.toMillis(LOAD_SAMPLE_SECONDS));
         } catch (InterruptedException e) {
-            Interruption.keep();
+            Interruption.restore();
             throw ControlApiException.unavailable("this node is stopping");
         }
-        Map<QueueName, Long> loads = traffic();
+        Map<QueueName, Long> loads = messageTotals();
         loads.replaceAll((queue, total) -> Math.max(0, total - before.getOrDefault(queue, total)));
         return loads;
     }
 
-    private Map<QueueName, Long> traffic() {
+    private Map<QueueName, Long> messageTotals() {
         Map<QueueName, Long> totals = new HashMap<>();
         for (NodeReport node : resources.cluster().reports(Set.of(Part.QUEUES), ClusterView.Selection.ALL)) {
-            for (QueueReport each : Objects.requireNonNull(node.queues())) {
+            for (QueueReport report : Objects.requireNonNull(node.queues())) {
                 totals.put(
-                        QueueName.of(each.vhost(), each.name()),
-                        each.stats().total(Counter.PUBLISH) + each.stats().total(Counter.DELIVER_GET));
+                        QueueName.of(report.vhost(), report.name()),
+                        report.stats().total(Counter.PUBLISH) + report.stats().total(Counter.DELIVER_GET));
             }
         }
         return totals;

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /** The members of the cluster, each in its own words. It needs neither a majority nor a running broker. */
 public final class MemberResource {
-    private static final String KNOWN = "node/process/members";
-    private static final long ANSWER_SECONDS = 3;
+    private static final String MEMBERS_PATH = "node/process/members";
+    private static final long RESPONSE_TIMEOUT_SECONDS = 3;
 
     private final ResourceContext resources;
 
@@ -28,71 +28,72 @@ public final class MemberResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", KNOWN, request -> HandlerResponse.of(known()))
-                .add("GET", "members", request -> HandlerResponse.of(members()));
+        routes.add("GET", MEMBERS_PATH, request -> HandlerResponse.ok(knownMembers()))
+                .add("GET", "members", request -> HandlerResponse.ok(members()));
     }
 
-    private KnownMembers known() {
-        KnownMembers known = resources.node().member().known();
+    private KnownMembers knownMembers() {
+        KnownMembers known = resources.node().memberControl().knownMembers();
         return new KnownMembers(
                 known.cluster(), known.self().with(SetAsideResource.summary(resources)), known.others());
     }
 
     private List<MemberView> members() {
-        KnownMembers own = known();
-        List<CompletableFuture<KnownMembers>> asked =
-                own.others().stream().map(each -> ask(each, own)).toList();
-        Map<String, MemberView> members = new TreeMap<>(Map.of(own.self().name(), own.self()));
-        for (CompletableFuture<KnownMembers> each : asked) {
-            KnownMembers told = each.join();
-            members.put(told.self().name(), told.self());
-            if ("leader".equals(told.self().raft())) {
+        KnownMembers local = knownMembers();
+        List<CompletableFuture<KnownMembers>> responses = local.others().stream()
+                .map(member -> queryMember(member, local))
+                .toList();
+        Map<String, MemberView> members = new TreeMap<>(Map.of(local.self().name(), local.self()));
+        for (CompletableFuture<KnownMembers> future : responses) {
+            KnownMembers reported = future.join();
+            members.put(reported.self().name(), reported.self());
+            if ("leader".equals(reported.self().raft())) {
                 // It alone knows the learners.
-                told.others().forEach(other -> members.putIfAbsent(other.name(), other));
+                reported.others().forEach(other -> members.putIfAbsent(other.name(), other));
             }
         }
         return new ArrayList<>(members.values());
     }
 
     /** Never fails. */
-    private CompletableFuture<KnownMembers> ask(MemberView member, KnownMembers own) {
+    private CompletableFuture<KnownMembers> queryMember(MemberView member, KnownMembers local) {
         String control = member.control();
         if (control == null) {
-            return CompletableFuture.completedFuture(only(member));
+            return CompletableFuture.completedFuture(singleMember(member));
         }
         // A malformed address fails the stage, not the call.
         return CompletableFuture.completedFuture(control)
-                .thenCompose(address -> resources.peers().ask(address, "GET", "/" + KNOWN, new byte[0]))
-                .thenApply(answer -> read(member, answer, own))
-                .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-                .exceptionally(failure -> inState(member, "unreachable"));
+                .thenCompose(address -> resources.peers().request(address, "GET", "/" + MEMBERS_PATH, new byte[0]))
+                .thenApply(response -> parseResponse(member, response, local))
+                .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(failure -> withState(member, "unreachable"));
     }
 
-    private static KnownMembers read(
-            MemberView member, PeerControlClient.PeerControlResponse answer, KnownMembers own) {
-        if (answer.status() != HttpServletResponse.SC_OK) {
-            return inState(member, "unreachable");
+    private static KnownMembers parseResponse(
+            MemberView member, PeerControlClient.PeerControlResponse response, KnownMembers local) {
+        if (response.status() != HttpServletResponse.SC_OK) {
+            return withState(member, "unreachable");
         }
-        KnownMembers told = Json.convert(Json.parse(answer.body()), KnownMembers.class);
-        MemberView self = told.self();
-        boolean isElsewhere = own.cluster() != null
-                && told.cluster() != null
-                && !own.cluster().equals(told.cluster());
-        if (isElsewhere || !self.name().equals(member.name())) {
-            return inState(member, "foreign");
+        KnownMembers reported = Json.convert(Json.parse(response.body()), KnownMembers.class);
+        MemberView self = reported.self();
+        boolean isInOtherCluster = local.cluster() != null
+                && reported.cluster() != null
+                && !local.cluster().equals(reported.cluster());
+        if (isInOtherCluster || !self.name().equals(member.name())) {
+            return withState(member, "foreign");
         }
         // A process without a broker knows less of its past than the cluster does.
         return self.boot() == null && member.boot() != null
-                ? only(member.found(String.valueOf(self.state()), self.version(), self.waitsFor())
+                ? singleMember(member.found(String.valueOf(self.state()), self.version(), self.waitsFor())
                         .with(self.setAside()))
-                : told;
+                : reported;
     }
 
-    private static KnownMembers inState(MemberView member, String state) {
-        return only(member.found(state, member.version(), List.of()));
+    private static KnownMembers withState(MemberView member, String state) {
+        return singleMember(member.found(state, member.version(), List.of()));
     }
 
-    private static KnownMembers only(MemberView member) {
+    private static KnownMembers singleMember(MemberView member) {
         return new KnownMembers(null, member, List.of());
     }
 }

@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The last minutes of one object, for charts. */
 public final class MetricHistoryResource {
-    private static final int FIGURES_MAX = 32;
+    private static final int MAX_METRICS = 32;
 
     private final ResourceContext resources;
 
@@ -29,48 +29,50 @@ public final class MetricHistoryResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "past/{kind}", this::everywhere)
-                .add("GET", "node/past/{kind}", request -> HandlerResponse.of(here(request)));
+        routes.add("GET", "past/{kind}", this::clusterHistory)
+                .add("GET", "node/past/{kind}", request -> HandlerResponse.ok(localHistory(request)));
     }
 
-    private HandlerResponse everywhere(ControlRequest request) {
-        MetricHistoryView past = here(request);
+    private HandlerResponse clusterHistory(ControlRequest request) {
+        MetricHistoryView history = localHistory(request);
 
-        String path = PercentEncoding.path("node", "past", request.part("kind"))
+        String path = PercentEncoding.path("node", "past", request.pathParam("kind"))
                 + request.query().entrySet().stream()
-                        .map(each ->
-                                PercentEncoding.encode(each.getKey()) + "=" + PercentEncoding.encode(each.getValue()))
+                        .map(entry ->
+                                PercentEncoding.encode(entry.getKey()) + "=" + PercentEncoding.encode(entry.getValue()))
                         .collect(Collectors.joining("&", "?", ""));
-        for (JsonNode answer :
-                resources.cluster().glances(resources.cluster().others(), path).values()) {
-            past = past.with(Json.convert(answer, MetricHistoryView.class), kind(request));
+        for (JsonNode response : resources
+                .cluster()
+                .tryGetAll(resources.cluster().otherLiveNodes(), path)
+                .values()) {
+            history = history.with(Json.convert(response, MetricHistoryView.class), kind(request));
         }
-        return HandlerResponse.of(past);
+        return HandlerResponse.ok(history);
     }
 
-    private MetricHistoryView here(ControlRequest request) {
+    private MetricHistoryView localHistory(ControlRequest request) {
         Map<String, String> query = request.query();
-        MetricHistory past;
+        MetricHistory history;
         try {
             Window window = new Window(
                     Integer.parseInt(query.getOrDefault("age", "0")),
                     Integer.parseInt(query.getOrDefault("step", "0")));
-            past = resources
-                    .scope()
-                    .figures()
-                    .past(kind(request), query.getOrDefault("vhost", ""), query.getOrDefault("name", ""), window);
+            history = resources
+                    .context()
+                    .statistics()
+                    .history(kind(request), query.getOrDefault("vhost", ""), query.getOrDefault("name", ""), window);
         } catch (IllegalArgumentException e) {
             throw ControlApiException.badRequest("invalid vhost, name, age or step: " + e.getMessage());
         }
-        Map<String, List<@Nullable Double>> figures = new LinkedHashMap<>();
-        names(query, "levels").forEach(name -> figures.put(name, past.levels(name)));
-        names(query, "rates").forEach(name -> figures.put(name, past.rates(name)));
-        return new MetricHistoryView(figures);
+        Map<String, List<@Nullable Double>> series = new LinkedHashMap<>();
+        names(query, "levels").forEach(name -> series.put(name, history.gaugeValues(name)));
+        names(query, "rates").forEach(name -> series.put(name, history.rates(name)));
+        return new MetricHistoryView(series);
     }
 
     private static MetricHistoryView.Kind kind(ControlRequest request) {
         return Stream.of(MetricHistoryView.Kind.values())
-                .filter(kind -> kind.word().equals(request.part("kind")))
+                .filter(kind -> kind.word().equals(request.pathParam("kind")))
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound);
     }
@@ -78,8 +80,8 @@ public final class MetricHistoryResource {
     private static List<String> names(Map<String, String> query, String parameter) {
         String list = query.getOrDefault(parameter, "");
         List<String> names = list.isEmpty() ? List.of() : List.of(list.split(",", -1));
-        if (names.size() > FIGURES_MAX) {
-            throw ControlApiException.badRequest("too many metrics in " + parameter + " (at most " + FIGURES_MAX + ")");
+        if (names.size() > MAX_METRICS) {
+            throw ControlApiException.badRequest("too many metrics in " + parameter + " (at most " + MAX_METRICS + ")");
         }
         return names;
     }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** Starts the synchronisation of many queues at once, on the nodes of their leaders. */
 public final class MirrorSyncResource {
-    private static final String OWN = "node/mirror-sync";
+    private static final String LOCAL_PATH = "node/mirror-sync";
 
     private final ResourceContext resources;
 
@@ -27,44 +27,48 @@ public final class MirrorSyncResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "mirror-sync", request -> onAllNodes(request.json(SyncRequest.class)))
-                .add("POST", OWN, request -> {
+        routes.add("POST", "mirror-sync", request -> startOnAllNodes(request.json(SyncRequest.class)))
+                .add("POST", LOCAL_PATH, request -> {
                     ClusterImage image = resources.cluster().image();
-                    return HandlerResponse.of(
-                            Await.result(start(resources.scope(), image, request.json(SyncRequest.class))));
+                    return HandlerResponse.ok(
+                            Await.result(start(resources.context(), image, request.json(SyncRequest.class))));
                 });
     }
 
-    private HandlerResponse onAllNodes(SyncRequest request) {
-        ControlContext scope = resources.writable();
+    private HandlerResponse startOnAllNodes(SyncRequest request) {
+        ControlContext context = resources.requireWritable();
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
-        long wanted =
-                waiting(image, image.placements().values().stream(), request).count();
-        long started = cluster.answers(start(scope, image, request), "/" + OWN, request, Long.class).stream()
+        long requested = queuesNeedingSync(image, image.placements().values().stream(), request)
+                .count();
+        long started = cluster.queryAll(start(context, image, request), "/" + LOCAL_PATH, request, Long.class).stream()
                 .mapToLong(Long::longValue)
                 .sum();
-        return HandlerResponse.of(new SyncRequest.Result(started, Math.max(0, wanted - started)));
+        return HandlerResponse.ok(new SyncRequest.Result(started, Math.max(0, requested - started)));
     }
 
     /** Completes with the number of this node's queues that have begun. */
-    static CompletableFuture<Long> start(ControlContext scope, ClusterImage image, SyncRequest request) {
-        NodeName self = scope.store().localNode();
-        List<CompletableFuture<Boolean>> asked = waiting(
-                        image, image.placements().values().stream().filter(each -> each.isLedBy(self)), request)
-                .map(each ->
-                        scope.replicas().synchronise(each.placement().queue()).toCompletableFuture())
+    static CompletableFuture<Long> start(ControlContext context, ClusterImage image, SyncRequest request) {
+        NodeName self = context.store().localNode();
+        List<CompletableFuture<Boolean>> results = queuesNeedingSync(
+                        image,
+                        image.placements().values().stream().filter(placement -> placement.isLedBy(self)),
+                        request)
+                .map(condition -> context.replicas()
+                        .synchronise(condition.placement().queue())
+                        .toCompletableFuture())
                 .toList();
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-                .thenApply(all -> asked.stream().filter(CompletableFuture::join).count());
+        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+                .thenApply(ignored ->
+                        results.stream().filter(CompletableFuture::join).count());
     }
 
-    private static Stream<QueueCondition> waiting(
+    private static Stream<QueueCondition> queuesNeedingSync(
             ClusterImage image, Stream<QueuePlacement> queues, SyncRequest request) {
-        return queues.map(new SafetyAnalysis(image)::of)
-                .filter(each -> each.hasUnsynchronisedMirror()
+        return queues.map(new SafetyAnalysis(image)::conditionOf)
+                .filter(condition -> condition.hasUnsynchronisedMirror()
                         && request.includes(
-                                each.placement().queue().vhost().value(),
-                                each.policy().policy()));
+                                condition.placement().queue().vhost().value(),
+                                condition.policy().policy()));
     }
 }

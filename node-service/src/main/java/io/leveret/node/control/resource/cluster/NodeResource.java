@@ -34,16 +34,21 @@ public final class NodeResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "node", this::broker)
-                .add("GET", "node/process", request -> HandlerResponse.of(state()))
+        routes.add("GET", "node", this::brokerState)
+                .add("GET", "node/process", request -> HandlerResponse.ok(state()))
                 .add("POST", "node/process/start_app", this::start)
                 .add("POST", "node/process/stop_app", this::stop)
                 .add("POST", "node/process/force_boot", this::forceBoot)
-                .add("GET", "node/process/force_boot", request -> answered(this::forceBootReport))
-                .add("GET", "node/process/standing/{node}", request -> asked(request, MemberControl::standing))
+                .add("GET", "node/process/force_boot", request -> withErrorMapping(this::forceBootReport))
+                .add(
+                        "GET",
+                        "node/process/standing/{node}",
+                        request -> handlePeerQuery(request, MemberControl::majorityReport))
                 .addForOperator(
-                        "GET", "node/process/opinion/{node}", request -> asked(request, MemberControl::opinionOf))
-                .add("GET", DiscoveryClient.PATH, this::greet)
+                        "GET",
+                        "node/process/opinion/{node}",
+                        request -> handlePeerQuery(request, MemberControl::peerReport))
+                .add("GET", DiscoveryClient.PATH, this::handleDiscovery)
                 .add("POST", "node/process/reset", request -> reset(resetKind(request)))
                 .add("POST", "node/process/force_reset", request -> reset(MemberControl.ResetMode.FORCED))
                 .add("POST", "node/process/join_cluster", this::join)
@@ -52,15 +57,15 @@ public final class NodeResource {
                 .add(
                         "GET",
                         "node/listeners",
-                        request ->
-                                HandlerResponse.of(resources.scope().listeners().open()))
-                .addForOperator("POST", "node/listeners/suspend", request -> suspend(true))
-                .addForOperator("POST", "node/listeners/resume", request -> suspend(false))
+                        request -> HandlerResponse.ok(
+                                resources.context().listeners().openListeners()))
+                .addForOperator("POST", "node/listeners/suspend", request -> setListenersSuspended(true))
+                .addForOperator("POST", "node/listeners/resume", request -> setListenersSuspended(false))
                 .add("GET", "node/report", this::report)
                 .addForOperator("GET", "node/relay/{node}", this::relay)
                 .addForOperator("POST", "node/relay/{node}", this::relay)
-                .add("PUT", "node/memory-limit", this::limitMemory)
-                .add("PUT", "node/disk-limit", this::limitDisk);
+                .add("PUT", "node/memory-limit", this::setMemoryLimit)
+                .add("PUT", "node/disk-limit", this::setDiskLimit);
     }
 
     private Map<String, String> state() {
@@ -68,71 +73,71 @@ public final class NodeResource {
     }
 
     /** The broker of this node. The request is refused as unavailable while it is stopped. */
-    private HandlerResponse broker(ControlRequest request) {
-        resources.scope();
-        return HandlerResponse.of(state());
+    private HandlerResponse brokerState(ControlRequest request) {
+        resources.context();
+        return HandlerResponse.ok(state());
     }
 
     private HandlerResponse start(ControlRequest request) {
-        return acted(resources.node()::startBroker);
+        return runAction(resources.node()::startBroker);
     }
 
     private HandlerResponse stop(ControlRequest request) {
-        return acted(resources.node()::stopBroker);
+        return runAction(resources.node()::stopBroker);
     }
 
     private HandlerResponse forceBoot(ControlRequest request) {
-        return acted(resources.node()::forceBoot);
+        return runAction(resources.node()::forceBoot);
     }
 
-    private HandlerResponse greet(ControlRequest request) {
+    private HandlerResponse handleDiscovery(ControlRequest request) {
         String member = request.query().get("of");
-        return answered(() -> {
-            DiscoveryResponse own = resources.node().member().greeting();
-            return HandlerResponse.of(DiscoveryClient.DiscoveryJson.of(
-                    member == null ? own : greetingOf(member, own.members()),
-                    resources.node().member().features()));
+        return withErrorMapping(() -> {
+            DiscoveryResponse local = resources.node().memberControl().discoveryResponse();
+            return HandlerResponse.ok(DiscoveryClient.DiscoveryJson.of(
+                    member == null ? local : discoverMember(member, local.members()),
+                    resources.node().memberControl().requiredFeatures()));
         });
     }
 
-    private DiscoveryResponse greetingOf(String member, List<MemberAddress> members) {
+    private DiscoveryResponse discoverMember(String member, List<MemberAddress> members) {
         MemberAddress address = members.stream()
                 .filter(each -> each.name().value().equals(member))
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound);
-        return Await.result(resources.greetings().ask(address.control()));
+        return Await.result(resources.discoveryClient().discover(address.control()));
     }
 
     /** A question of another node about itself. */
-    private HandlerResponse asked(ControlRequest request, BiFunction<MemberControl, NodeName, Object> question) {
-        MemberControl member = resources.node().member();
-        NodeName asking = new NodeName(request.part("node"));
+    private HandlerResponse handlePeerQuery(ControlRequest request, BiFunction<MemberControl, NodeName, Object> query) {
+        MemberControl member = resources.node().memberControl();
+        NodeName requester = new NodeName(request.pathParam("node"));
         String cluster = request.query().get("cluster");
-        return answered(() -> {
+        return withErrorMapping(() -> {
             if (cluster != null && request.login() == null) {
-                member.calledBy(asking, cluster, request.query().get("control"));
+                member.onPeerRequest(requester, cluster, request.query().get("control"));
             }
-            return HandlerResponse.of(question.apply(member, asking));
+            return HandlerResponse.ok(query.apply(member, requester));
         });
     }
 
     private HandlerResponse forceBootReport() {
-        return HandlerResponse.of(resources.node().member().forceBootReport().lines().stream()
-                .map(each -> Map.<String, Object>of(
+        return HandlerResponse.ok(resources.node().memberControl().forceBootReport().lines().stream()
+                .map(line -> Map.<String, Object>of(
                         "vhost",
-                        each.queue().vhost(),
+                        line.queue().vhost(),
                         "name",
-                        each.queue().name(),
+                        line.queue().name(),
                         "outcome",
-                        each.fate().name().toLowerCase(Locale.ROOT),
+                        line.outcome().name().toLowerCase(Locale.ROOT),
                         "held",
-                        each.held(),
+                        line.storedMessages(),
                         "came_back",
-                        each.cameBack(),
+                        line.restoredMessages(),
                         "may_come_twice",
-                        each.mayComeTwice(),
+                        line.possibleDuplicates(),
                         "abandoned",
-                        each.abandoned()))
+                        line.setAsideMessages()))
                 .toList());
     }
 
@@ -140,80 +145,93 @@ public final class NodeResource {
         return request.flag("discard") ? MemberControl.ResetMode.DISCARDING : MemberControl.ResetMode.SAVING;
     }
 
-    private HandlerResponse reset(MemberControl.ResetMode how) {
-        return answered(() -> left(resources.node().member().reset(how)));
+    private HandlerResponse reset(MemberControl.ResetMode kind) {
+        return withErrorMapping(
+                () -> toResetResponse(resources.node().memberControl().reset(kind)));
     }
 
     private HandlerResponse join(ControlRequest request) {
-        String control = request.required("control").asString("");
-        return answered(() -> resources
+        String controlAddress = request.requiredField("control").asString("");
+        return withErrorMapping(() -> resources
                 .node()
-                .member()
-                .join(control, resetKind(request))
-                .map(NodeResource::left)
-                .orElse(HandlerResponse.of(Map.of("already_member", true))));
+                .memberControl()
+                .join(controlAddress, resetKind(request))
+                .map(NodeResource::toResetResponse)
+                .orElse(HandlerResponse.ok(Map.of("already_member", true))));
     }
 
     private HandlerResponse updateMembers(ControlRequest request) {
-        String control = request.required("control").asString("");
-        return acted(() -> resources.node().member().updateMembers(control));
+        String controlAddress = request.requiredField("control").asString("");
+        return runAction(() -> resources.node().memberControl().updateMembers(controlAddress));
     }
 
-    private HandlerResponse suspend(boolean areSuspended) {
-        return acted(() -> resources.scope().listeners().setSuspended(areSuspended));
+    private HandlerResponse setListenersSuspended(boolean isSuspended) {
+        return runAction(() -> resources.context().listeners().setSuspended(isSuspended));
     }
 
     private HandlerResponse rename(ControlRequest request) {
-        NodeName name = new NodeName(request.required("name").asString(""));
-        return acted(() -> resources.node().member().rename(name));
+        NodeName name = new NodeName(request.requiredField("name").asString(""));
+        return runAction(() -> resources.node().memberControl().rename(name));
     }
 
-    private static HandlerResponse left(MemberControl.ResetResult left) {
-        return HandlerResponse.of(Map.of(
+    private static HandlerResponse toResetResponse(MemberControl.ResetResult result) {
+        return HandlerResponse.ok(Map.of(
                 "deleted_queues",
-                left.deleted().stream()
-                        .map(each -> Map.of("vhost", each.vhost().value(), "name", each.value()))
+                result.deletedQueues().stream()
+                        .map(queue -> Map.of("vhost", queue.vhost().value(), "name", queue.value()))
                         .toList(),
                 "set_aside",
-                left.setAside().stream().map(SetAsideResource::view).toList()));
+                result.setAside().stream().map(SetAsideResource::view).toList()));
     }
 
-    private static HandlerResponse acted(Runnable act) {
-        return answered(() -> {
-            act.run();
-            return HandlerResponse.done();
+    private static HandlerResponse runAction(Runnable action) {
+        return withErrorMapping(() -> {
+            action.run();
+            return HandlerResponse.noContent();
         });
     }
 
     /** Runs an action of the process. A failure is answered with its reason. */
-    static HandlerResponse answered(Supplier<HandlerResponse> act) {
+    static HandlerResponse withErrorMapping(Supplier<HandlerResponse> action) {
         try {
-            return act.get();
+            return action.get();
         } catch (IllegalStateException e) {
             throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
         }
     }
 
     /** Sets the memory limit: {@code {"fraction":0.4}} of the machine's memory, or {@code {"bytes":…}}. */
-    private HandlerResponse limitMemory(ControlRequest request) {
+    private HandlerResponse setMemoryLimit(ControlRequest request) {
         JsonNode body = request.json();
         if (body.path("fraction").isNumber()) {
-            resources.scope().thresholds().memoryFraction(body.path("fraction").doubleValue());
+            resources
+                    .context()
+                    .thresholds()
+                    .setMemoryLimitFraction(body.path("fraction").doubleValue());
         } else {
-            resources.scope().thresholds().memoryBytes(request.required("bytes").asLong(0));
+            resources
+                    .context()
+                    .thresholds()
+                    .setMemoryLimitBytes(request.requiredField("bytes").asLong(0));
         }
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 
     /** Sets the disk limit: {@code {"bytes":…}}, or {@code {"fraction":1.5}} of the machine's memory. */
-    private HandlerResponse limitDisk(ControlRequest request) {
+    private HandlerResponse setDiskLimit(ControlRequest request) {
         JsonNode body = request.json();
         if (body.path("fraction").isNumber()) {
-            resources.scope().thresholds().diskFraction(body.path("fraction").doubleValue());
+            resources
+                    .context()
+                    .thresholds()
+                    .setDiskLimitFraction(body.path("fraction").doubleValue());
         } else {
-            resources.scope().thresholds().diskBytes(request.required("bytes").asLong(0));
+            resources
+                    .context()
+                    .thresholds()
+                    .setDiskLimitBytes(request.requiredField("bytes").asLong(0));
         }
-        return HandlerResponse.done();
+        return HandlerResponse.noContent();
     }
 
     /** Forwards a read-only request for a node whose own link to the target is broken. */
@@ -223,11 +241,12 @@ public final class NodeResource {
         if (!path.startsWith(prefix)) {
             throw ControlApiException.badRequest("'path' must begin with " + prefix);
         }
-        NodeName target = resources.cluster().others().stream()
-                .filter(node -> node.value().equals(request.part("node")))
-                .filter(resources.scope().peerLinks()::isConnected)
+        NodeName target = resources.cluster().otherLiveNodes().stream()
+                .filter(node -> node.value().equals(request.pathParam("node")))
+                .filter(resources.context().peerLinks()::isConnected)
                 .findFirst()
-                .orElseThrow(() -> ControlApiException.unavailable("this node has no link to " + request.part("node")));
+                .orElseThrow(
+                        () -> ControlApiException.unavailable("this node has no link to " + request.pathParam("node")));
         return resources.cluster().forward(target, request.method(), path, request.body());
     }
 
@@ -237,9 +256,9 @@ public final class NodeResource {
         VhostName name = vhost == null ? null : new VhostName(vhost);
         Selection selection = new Selection(name, name == null || queue == null ? null : new QueueName(name, queue))
                 .withSamples(request);
-        Set<NodeReport.Part> parts = ClusterView.parts(request.query().getOrDefault("parts", ""));
-        NodeReport report = resources.cluster().local(parts, selection).join();
-        return HandlerResponse.of(
+        Set<NodeReport.Part> parts = ClusterView.parseParts(request.query().getOrDefault("parts", ""));
+        NodeReport report = resources.cluster().localReport(parts, selection).join();
+        return HandlerResponse.ok(
                 parts.contains(NodeReport.Part.SET_ASIDE) ? report.with(SetAsideResource.summary(resources)) : report);
     }
 }

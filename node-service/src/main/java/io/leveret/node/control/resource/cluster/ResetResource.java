@@ -17,28 +17,28 @@ public final class ResetResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("DELETE", "reset", this::all).add("DELETE", "reset/{node}", this::one);
+        routes.add("DELETE", "reset", this::resetAll).add("DELETE", "reset/{node}", this::resetOne);
     }
 
-    private HandlerResponse all(ControlRequest request) {
-        RequestForwarder nodes = new RequestForwarder(resources.cluster());
-        for (NodeName each : nodes.others()) {
-            at(each, nodes, request);
+    private HandlerResponse resetAll(ControlRequest request) {
+        RequestForwarder forwarder = new RequestForwarder(resources.cluster());
+        for (NodeName node : forwarder.otherLiveNodes()) {
+            resetNode(node, forwarder, request);
         }
-        return here();
+        return resetLocal();
     }
 
-    private HandlerResponse one(ControlRequest request) {
-        RequestForwarder nodes = new RequestForwarder(resources.cluster());
-        return at(nodes.running(request.part("node")), nodes, request);
+    private HandlerResponse resetOne(ControlRequest request) {
+        RequestForwarder forwarder = new RequestForwarder(resources.cluster());
+        return resetNode(forwarder.requireLiveNode(request.pathParam("node")), forwarder, request);
     }
 
-    private HandlerResponse at(NodeName node, RequestForwarder nodes, ControlRequest request) {
-        return nodes.at(node, request, PercentEncoding.path("reset", node.value()), this::here);
+    private HandlerResponse resetNode(NodeName node, RequestForwarder forwarder, ControlRequest request) {
+        return forwarder.handleOrForward(node, request, PercentEncoding.path("reset", node.value()), this::resetLocal);
     }
 
-    private HandlerResponse here() {
-        resources.scope().figures().forgetPast();
-        return HandlerResponse.done();
+    private HandlerResponse resetLocal() {
+        resources.context().statistics().resetHistory();
+        return HandlerResponse.noContent();
     }
 }

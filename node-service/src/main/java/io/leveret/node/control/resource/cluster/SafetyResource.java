@@ -34,7 +34,7 @@ public final class SafetyResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "what-if", this::whatIf).add("GET", "incomplete-queues", request -> incomplete());
+        routes.add("GET", "what-if", this::whatIf).add("GET", "incomplete-queues", request -> listIncompleteQueues());
     }
 
     private HandlerResponse whatIf(ControlRequest request) {
@@ -46,24 +46,24 @@ public final class SafetyResource {
                     "name the nodes in either 'lose' or 'stop', or zones in 'lose-zone', separated by commas");
         }
         // A paused or lagging node would answer for the past.
-        ClusterImage image = Await.result(resources.writable().store().clusterUpToDate());
+        ClusterImage image = Await.result(resources.requireWritable().store().clusterUpToDate());
         List<NodeName> nodes = Stream.concat(
-                        names(lost + stopped).map(name -> member(image, name)),
-                        names(zones).flatMap(zone -> members(image, zone).stream()))
+                        splitNames(lost + stopped).map(name -> resolveMember(image, name)),
+                        splitNames(zones).flatMap(zone -> zoneMembers(image, zone).stream()))
                 .distinct()
                 .toList();
         DepartureForecast.Departure departure =
                 stopped.isEmpty() ? DepartureForecast.Departure.LOSS : DepartureForecast.Departure.STOP;
         Connectivity connectivity = new ConnectivityReader(resources.cluster(), image).readAndProbe();
-        return HandlerResponse.of(new DepartureForecast(image, connectivity, departure, nodes)
-                .report(resources.scope().voters().get()));
+        return HandlerResponse.ok(new DepartureForecast(image, connectivity, departure, nodes)
+                .report(resources.context().voters().get()));
     }
 
-    private static Stream<String> names(String list) {
+    private static Stream<String> splitNames(String list) {
         return list.isEmpty() ? Stream.empty() : Stream.of(list.split(",", -1)).map(String::strip);
     }
 
-    private static List<NodeName> members(ClusterImage image, String zone) {
+    private static List<NodeName> zoneMembers(ClusterImage image, String zone) {
         Map<String, List<NodeName>> zones = image.zones();
         List<NodeName> members = zones.get(zone);
         if (members == null) {
@@ -76,22 +76,22 @@ public final class SafetyResource {
     }
 
     /** By its name, or by the part before the {@code @} if only one member has that. */
-    private static NodeName member(ClusterImage image, String name) {
-        List<NodeName> found = image.nodes().keySet().stream()
-                .filter(each -> each.value().equals(name) || each.value().startsWith(name + "@"))
+    private static NodeName resolveMember(ClusterImage image, String name) {
+        List<NodeName> matches = image.nodes().keySet().stream()
+                .filter(node -> node.value().equals(name) || node.value().startsWith(name + "@"))
                 .toList();
-        if (found.size() != 1) {
+        if (matches.size() != 1) {
             throw ControlApiException.badRequest(
                     "'" + name + "' is not one of the nodes " + image.nodes().keySet());
         }
-        return found.get(0);
+        return matches.get(0);
     }
 
-    private HandlerResponse incomplete() {
+    private HandlerResponse listIncompleteQueues() {
         ClusterImage image = resources.cluster().image();
-        Map<NodeName, List<QueueName>> incomplete = new SafetyAnalysis(image).incomplete();
+        Map<NodeName, List<QueueName>> incomplete = new SafetyAnalysis(image).incompleteQueuesByNode();
         Map<QueueName, Map<NodeName, MirrorProgress>> progress =
-                incomplete.isEmpty() ? Map.of() : SyncProgress.of(resources.cluster(), image, Selection.ALL);
+                incomplete.isEmpty() ? Map.of() : SyncProgress.collect(resources.cluster(), image, Selection.ALL);
         List<Map<String, Object>> nodes = new ArrayList<>();
         incomplete.forEach((node, queues) -> nodes.add(Map.of(
                 "node", node.value(),
@@ -99,18 +99,18 @@ public final class SafetyResource {
                 "queues",
                         queues.stream()
                                 .limit(WhatIf.NAMED_MAX)
-                                .map(each -> named(
-                                        Objects.requireNonNull(image.placement(each)),
-                                        progress.getOrDefault(each, Map.of())))
+                                .map(queue -> toIncompleteQueue(
+                                        Objects.requireNonNull(image.placement(queue)),
+                                        progress.getOrDefault(queue, Map.of())))
                                 .toList())));
-        return HandlerResponse.of(nodes);
+        return HandlerResponse.ok(nodes);
     }
 
     /** @param messages about how many the leader lacks; null if unknown */
     private record IncompleteQueue(
             String vhost, String name, @Nullable Long messages) {}
 
-    private static IncompleteQueue named(QueuePlacement queue, Map<NodeName, MirrorProgress> progress) {
+    private static IncompleteQueue toIncompleteQueue(QueuePlacement queue, Map<NodeName, MirrorProgress> progress) {
         MirrorProgress leader = queue.leader() == null ? null : progress.get(queue.leader());
         return new IncompleteQueue(
                 queue.queue().vhost().value(), queue.queue().value(), leader == null ? null : leader.behind());

@@ -19,38 +19,38 @@ public final class TimelineResource {
     }
 
     public void addTo(Routes routes) {
-        routes.addForOperator("GET", "timeline", this::newest)
+        routes.addForOperator("GET", "timeline", this::listNewest)
                 .add("GET", "node/timeline", this::page)
-                .addForOperator("POST", "node/timeline", this::take);
+                .addForOperator("POST", "node/timeline", this::importPage);
     }
 
     private Timeline timeline() {
-        return resources.scope().timeline();
+        return resources.context().timeline();
     }
 
-    private HandlerResponse newest(ControlRequest request) {
-        int last = TimelineView.last(request.query().getOrDefault("last", ""));
+    private HandlerResponse listNewest(ControlRequest request) {
+        int limit = TimelineView.last(request.query().getOrDefault("last", ""));
         String kind = request.query().getOrDefault("kind", "");
-        return HandlerResponse.of(timeline().newestFirst().stream()
-                .filter(each -> kind.isEmpty() || kind.equals(each.action().kind()))
-                .limit(last)
-                .map(each -> TimelineView.of(
-                        each,
-                        parsed(each.result().before()),
-                        parsed(each.result().after())))
+        return HandlerResponse.ok(timeline().newestFirst().stream()
+                .filter(entry -> kind.isEmpty() || kind.equals(entry.action().kind()))
+                .limit(limit)
+                .map(entry -> TimelineView.of(
+                        entry,
+                        parseJson(entry.result().before()),
+                        parseJson(entry.result().after())))
                 .toList());
     }
 
-    private static @Nullable Object parsed(@Nullable String json) {
+    private static @Nullable Object parseJson(@Nullable String json) {
         return json == null ? null : Json.MAPPER.readTree(json);
     }
 
     private HandlerResponse page(ControlRequest request) {
-        return HandlerResponse.of(timeline().after(request.query().getOrDefault("after", "")));
+        return HandlerResponse.ok(timeline().pageAfter(request.query().getOrDefault("after", "")));
     }
 
-    private HandlerResponse take(ControlRequest request) {
-        timeline().take(request.json(TimelinePage.class));
-        return HandlerResponse.done();
+    private HandlerResponse importPage(ControlRequest request) {
+        timeline().merge(request.json(TimelinePage.class));
+        return HandlerResponse.noContent();
     }
 }

@@ -70,7 +70,7 @@ class HttpBackendTest {
     private AuthBackend backend;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void start() throws IOException {
@@ -103,7 +103,7 @@ class HttpBackendTest {
         StringBuilder lines = new StringBuilder("auth_http.request_timeout = 60000\n");
         List.of("user", "vhost", "resource", "topic")
                 .forEach(each -> lines.append("auth_http.%s_path = %s/%s\n".formatted(each, base, each)));
-        AuthBackend opened = new BackendsOfFiles(folder, Map.of(), clock::get).open("http", lines + conf, "");
+        AuthBackend opened = new BackendsOfFiles(directory, Map.of(), clock::get).open("http", lines + conf, "");
         if (backend != null) {
             backend.close();
         }
@@ -126,9 +126,9 @@ class HttpBackendTest {
         return backend.authenticate("ann", "clover".getBytes(UTF_8), notes::add);
     }
 
-    private CompletionStage<Boolean> ask(AccessCheck question) {
-        assertThat(backend.rights(ANN).known(question)).isNull();
-        return backend.rights(ANN).ask(question, notes::add);
+    private CompletionStage<Boolean> ask(AccessCheck accessCheck) {
+        assertThat(backend.authorizerFor(ANN).checkLocally(accessCheck)).isNull();
+        return backend.authorizerFor(ANN).checkRemotely(accessCheck, notes::add);
     }
 
     private static List<String> tags(CompletionStage<LoginResult> login) throws Exception {
@@ -248,7 +248,7 @@ class HttpBackendTest {
 
     @Test
     void aLargeOrLateResponseIsAnOutage() throws Exception {
-        body = "allow" + " ".repeat(HttpBackend.BODY_BYTES_MAX);
+        body = "allow" + " ".repeat(HttpBackend.MAX_BODY_BYTES);
         assertOutage(logIn(), "exceeds the limit of 16 KiB");
 
         thawed = new CompletableFuture<>();
@@ -267,12 +267,12 @@ class HttpBackendTest {
             logins.add(logIn());
         }
         assertOutage(logins.get(logins.size() - 1), "4096 requests are waiting");
-        await().atMost(Duration.ofMinutes(1)).until(() -> requests.size() == HttpBackend.OPEN_MAX);
+        await().atMost(Duration.ofMinutes(1)).until(() -> requests.size() == HttpBackend.MAX_IN_FLIGHT_REQUESTS);
 
         clock.addAndGet(backend.timeout().toMillis() + 1);
         thawed.complete(null);
         assertOutage(logins.get(logins.size() - 2), "timed out behind");
-        assertThat(requests).hasSize(HttpBackend.OPEN_MAX);
+        assertThat(requests).hasSize(HttpBackend.MAX_IN_FLIGHT_REQUESTS);
     }
 
     @Test
@@ -313,8 +313,8 @@ class HttpBackendTest {
                 auth_http.ssl_options.certfile = %1$s
                 auth_http.ssl_options.keyfile = %2$s
                 """.formatted(
-                        Files.writeString(folder.resolve("own.pem"), own.getCertificatePEM()),
-                        Files.writeString(folder.resolve("own.key"), own.getPrivateKeyPEM()));
+                        Files.writeString(directory.resolve("own.pem"), own.getCertificatePEM()),
+                        Files.writeString(directory.resolve("own.key"), own.getPrivateKeyPEM()));
 
         open("auth_http.ssl_options.sni = localhost");
         assertOutage(logIn(), "certification path");

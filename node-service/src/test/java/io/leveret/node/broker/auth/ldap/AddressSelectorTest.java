@@ -17,11 +17,11 @@ class AddressSelectorTest {
         }
         AddressSelector order = new AddressSelector();
 
-        assertThat(order.toTry(all)).isEqualTo(all.subList(0, 3));
-        order.toTry(all).forEach(order::tryLast);
-        assertThat(order.toTry(all)).containsExactly(all.get(3), all.get(4), all.get(0));
-        order.toTry(all).forEach(order::tryLast);
-        assertThat(order.toTry(all)).isEqualTo(all.subList(1, 4));
-        assertThat(order.toTry(all.subList(0, 1))).containsExactly(all.get(0));
+        assertThat(order.candidates(all)).isEqualTo(all.subList(0, 3));
+        order.candidates(all).forEach(order::markFailed);
+        assertThat(order.candidates(all)).containsExactly(all.get(3), all.get(4), all.get(0));
+        order.candidates(all).forEach(order::markFailed);
+        assertThat(order.candidates(all)).isEqualTo(all.subList(1, 4));
+        assertThat(order.candidates(all.subList(0, 1))).containsExactly(all.get(0));
     }
 }

@@ -63,7 +63,7 @@ class QueryTest {
 
     private Outcome evaluate(String query) {
         return queries(query, TRUE)
-                .of(WRITE)
+                .queryFor(WRITE)
                 .evaluate(new QueryContext(new Variables("a.n", "uid=a.n", WRITE, false), directory, notes::add));
     }
 
@@ -116,7 +116,7 @@ class QueryTest {
             """)
     void eachFormHasItsOutcome(String query, Outcome outcome, Boolean known) {
         assertThat(evaluate(query)).isEqualTo(outcome);
-        assertThat(rights(query, TRUE).known(WRITE)).isEqualTo(known);
+        assertThat(rights(query, TRUE).checkLocally(WRITE)).isEqualTo(known);
     }
 
     @Test
@@ -133,7 +133,7 @@ class QueryTest {
 
     @Test
     void aGroupBeyondTheDeepestLevelIsAnErrorAndNotANo() {
-        for (int level = 1; level <= NestedGroups.LEVELS_MAX + 1; level++) {
+        for (int level = 1; level <= NestedGroups.MAX_LEVELS + 1; level++) {
             entries.put("cn=" + level, Map.of("member", List.of(level == 1 ? "uid=a.n" : "cn=" + (level - 1))));
         }
 
@@ -143,7 +143,7 @@ class QueryTest {
 
     @Test
     void manyGroupsTakeFewSearchesAndTooManyAreAnError() {
-        for (int i = 0; i < NestedGroups.GROUPS_MAX - 2; i++) {
+        for (int i = 0; i < NestedGroups.MAX_GROUPS - 2; i++) {
             entries.put("cn=" + i, Map.of("member", List.of("uid=a.n")));
         }
         assertThat(evaluate("{in_group_nested,\"cn=shop\"}")).isEqualTo(Outcome.NO);

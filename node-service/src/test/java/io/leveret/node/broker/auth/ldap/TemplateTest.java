@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TemplateTest {
     private static String fill(String pattern, String user, Syntax syntax) {
-        return new Template(pattern).fill(Variables.ofLogin(user, "uid=a\\,b,o=x")::get, syntax);
+        return new Template(pattern).expand(Variables.ofLogin(user, "uid=a\\,b,o=x")::get, syntax);
     }
 
     /** Each character alone, at both ends, and in the middle. */

@@ -70,7 +70,7 @@ class JwksCacheTest {
 
     @Test
     void aWithdrawnKeyStopsWorkingEvenWithoutProbes() {
-        pass(JwksCache.FRESH_FOR);
+        pass(JwksCache.REFRESH_AFTER);
         CompletionStage<Optional<SigningKey>> found = keys.find("old");
         last().complete(Map.of());
 
@@ -79,7 +79,7 @@ class JwksCacheTest {
 
     @Test
     void theLastKeysServeThroughAnOutageForALimitedTime() {
-        pass(JwksCache.FRESH_FOR);
+        pass(JwksCache.REFRESH_AFTER);
         CompletionStage<Optional<SigningKey>> waiting = keys.find("old");
         fail();
         assertThat(waiting).isCompletedWithValue(FOUND);

@@ -80,7 +80,7 @@ class JwksFetcherTest extends TokenFixture {
     }
 
     private void assertOutage(String reason) {
-        clock.addAndGet(JwksCache.PAUSE.toMillis());
+        clock.addAndGet(JwksCache.MIN_FETCH_INTERVAL.toMillis());
         assertThatThrownBy(() -> logIn(issued("k1", SIGNER)))
                 .cause()
                 .isInstanceOf(BackendUnavailableException.class)
@@ -99,7 +99,7 @@ class JwksFetcherTest extends TokenFixture {
         accepted(issued("k1", SIGNER));
         accepted(issued("k1", SIGNER));
         publish("/keys?app=1", jwk("k2", STRANGER));
-        clock.addAndGet(JwksCache.PAUSE.toMillis());
+        clock.addAndGet(JwksCache.MIN_FETCH_INTERVAL.toMillis());
         accepted(issued("k2", STRANGER));
 
         assertThat(refusal(issued("k1", SIGNER))).contains("not among the provider's public keys");
@@ -161,7 +161,7 @@ class JwksFetcherTest extends TokenFixture {
     void eachUnusableResponseIsAnOutageWithItsReason() throws Exception {
         openByDiscovery();
 
-        documents.put("/keys?app=1", "x".repeat(JwksFetcher.BODY_BYTES_MAX));
+        documents.put("/keys?app=1", "x".repeat(JwksFetcher.MAX_BODY_BYTES));
         assertOutage("exceeds the limit of 1024 KiB");
         documents.put("/keys?app=1", List.of());
         assertOutage(base + "/keys did not return a JWKS");

@@ -20,7 +20,7 @@ class TokenAuthorizerTest extends TokenFixture {
             "{scope_aliases, #{<<\"api://admin\">> => [<<\"rabbitmq.tag:administrator\">>, <<\"rabbitmq.read:*/*\">>]}}";
 
     private Authorizer rights(Object... claims) throws Exception {
-        return backend.rights(accepted(token(claims)));
+        return backend.authorizerFor(accepted(token(claims)));
     }
 
     private static AccessCheck key(String vhost, String exchange, String key) {
@@ -45,11 +45,11 @@ class TokenAuthorizerTest extends TokenFixture {
                         "dropped the scope 'openid': it lacks the prefix 'rabbitmq.'")
                 .anyMatch(each -> each.startsWith("dropped the scope 'rabbitmq.read:shop': expected"))
                 .anyMatch(each -> each.startsWith("no scope has a third part"));
-        Authorizer rights = backend.rights(account);
-        assertThat(rights.known(exchange("ab"))).isTrue();
-        assertThat(rights.known(key("shop", "ab", "k"))).isFalse();
-        assertThat(rights.missing(key("/", "ab", "k*"))).isEqualTo("the token has no scope write:%2F/ab/k%2A");
-        assertThat(rights.missing(exchange("b"))).isEqualTo("the token has no scope write:shop/b");
+        Authorizer authorizer = backend.authorizerFor(account);
+        assertThat(authorizer.checkLocally(exchange("ab"))).isTrue();
+        assertThat(authorizer.checkLocally(key("shop", "ab", "k"))).isFalse();
+        assertThat(authorizer.refusalHint(key("/", "ab", "k*"))).isEqualTo("the token has no scope write:%2F/ab/k%2A");
+        assertThat(authorizer.refusalHint(exchange("b"))).isEqualTo("the token has no scope write:shop/b");
     }
 
     @Test
@@ -125,17 +125,19 @@ class TokenAuthorizerTest extends TokenFixture {
     @Test
     void variablesCountOnlyForRoutingKeys() throws Exception {
         openWithKey("", "");
-        Authorizer rights = rights("scope", "rabbitmq.write:*/x-{vhost}/u-{sub}-*");
+        Authorizer authorizer = rights("scope", "rabbitmq.write:*/x-{vhost}/u-{sub}-*");
 
-        assertThat(rights.known(key("shop", "x-shop", "u-ann-1"))).isTrue();
-        assertThat(rights.known(key("bank", "x-shop", "u-ann-1"))).isFalse();
-        assertThat(rights.known(key("bank", "x-bank", "u-ann-1"))).isTrue();
-        assertThat(rights.known(key("shop", "x-shop", "u-bob-1"))).isFalse();
-        assertThat(rights.known(key("shop", "x-{vhost}", "u-{sub}-1"))).isFalse();
-        assertThat(rights.known(key("*", "x-shop", "u-ann-1"))).isFalse();
-        assertThat(rights.known(key("/", "x-/", "u-ann-1"))).isFalse();
-        assertThat(rights.known(exchange("x-shop"))).isFalse();
-        assertThat(Scope.allow(rights.scopesIn(SHOP), exchange("x-shop"))).isFalse();
+        assertThat(authorizer.checkLocally(key("shop", "x-shop", "u-ann-1"))).isTrue();
+        assertThat(authorizer.checkLocally(key("bank", "x-shop", "u-ann-1"))).isFalse();
+        assertThat(authorizer.checkLocally(key("bank", "x-bank", "u-ann-1"))).isTrue();
+        assertThat(authorizer.checkLocally(key("shop", "x-shop", "u-bob-1"))).isFalse();
+        assertThat(authorizer.checkLocally(key("shop", "x-{vhost}", "u-{sub}-1")))
+                .isFalse();
+        assertThat(authorizer.checkLocally(key("*", "x-shop", "u-ann-1"))).isFalse();
+        assertThat(authorizer.checkLocally(key("/", "x-/", "u-ann-1"))).isFalse();
+        assertThat(authorizer.checkLocally(exchange("x-shop"))).isFalse();
+        assertThat(Scope.anyAllows(authorizer.scopesIn(SHOP), exchange("x-shop")))
+                .isFalse();
     }
 
     @Test
@@ -143,10 +145,10 @@ class TokenAuthorizerTest extends TokenFixture {
         openWithKey("", "");
         String scope = "rabbitmq.write:*/*/{team}";
 
-        assertThat(rights("scope", scope, "team", "*").known(key("shop", "x", "a")))
+        assertThat(rights("scope", scope, "team", "*").checkLocally(key("shop", "x", "a")))
                 .isFalse();
         for (String each : List.of("*", "{vhost}", "a b", "$1\\é")) {
-            assertThat(rights("scope", scope, "team", each).known(key("shop", "x", each)))
+            assertThat(rights("scope", scope, "team", each).checkLocally(key("shop", "x", each)))
                     .as(each)
                     .isTrue();
         }
@@ -160,10 +162,10 @@ class TokenAuthorizerTest extends TokenFixture {
     @Test
     void theScopesOfAVhostHaveNoOtherVhostAndNoVariable() throws Exception {
         openWithKey("", "");
-        Authorizer rights =
+        Authorizer authorizer =
                 rights("scope", "rabbitmq.read:bank/* rabbitmq.read:s*/q rabbitmq.write:*/x*/{vhost}.{sub}");
 
-        assertThat(rights.scopesIn(SHOP))
+        assertThat(authorizer.scopesIn(SHOP))
                 .map(Scope::toString)
                 .containsExactly("read:shop/q", "write:shop/x*", "write:shop/x*/shop.ann");
     }

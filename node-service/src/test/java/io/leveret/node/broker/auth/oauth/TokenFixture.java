@@ -37,7 +37,7 @@ abstract class TokenFixture {
     final List<String> notes = new CopyOnWriteArrayList<>();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     AuthBackend backend;
 
@@ -63,7 +63,7 @@ abstract class TokenFixture {
 
     void open(String conf, String advanced) throws IOException {
         closeBackend();
-        backend = new BackendsOfFiles(folder, variables, clock::get)
+        backend = new BackendsOfFiles(directory, variables, clock::get)
                 .open("oauth2", "auth_oauth2.resource_server_id = rabbitmq\n" + conf, advanced);
     }
 
@@ -73,7 +73,7 @@ abstract class TokenFixture {
     }
 
     Path file(String text) throws IOException {
-        return Files.writeString(Files.createTempFile(folder, "key", ""), text);
+        return Files.writeString(Files.createTempFile(directory, "key", ""), text);
     }
 
     static String pem(KeyPair pair) {

@@ -11,9 +11,9 @@ class DeliveryCounterTest {
         queue.publish("stays");
         DeliveryCounter returns = new DeliveryCounter(queue.state.live());
         for (int index = 1; index <= 10_000; index++) {
-            returns.add(2, index);
+            returns.increment(2, index);
         }
         assertThat(returns.size()).isLessThan(100);
-        assertThat(returns.add(2, 1)).isEqualTo(2);
+        assertThat(returns.increment(2, 1)).isEqualTo(2);
     }
 }

@@ -184,8 +184,8 @@ class DeliveryMemoryTest {
     @Test
     void waitersResumeWhenTheQuotaHasGrown() {
         MessagePool.Share other = pool.share(MessagePool.Use.JOBS);
-        other.take(MIB);
-        other.take(POOL_BYTES);
+        other.forceAcquire(MIB);
+        other.forceAcquire(POOL_BYTES);
         memory.addBacklog(MIB / 2);
         List<String> resumed = new ArrayList<>();
         memory.whenBacklogHasCapacity(() -> resumed.add("link"));

@@ -80,7 +80,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
             }
 
             @Override
-            public void settled(IdRangeSet deadLetters, MessageId floor) {
+            public void onSettled(IdRangeSet deadLetters, MessageId floor) {
                 settledDeadLetters.add(deadLetters + " floor " + floor);
             }
         };
@@ -89,18 +89,18 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
     }
 
     @Override
-    public void lastConsumerLeft() {
+    public void onLastConsumerLeft() {
         consumersLeft++;
     }
 
     @Override
-    public void expired() {
+    public void onExpired() {
         expired++;
     }
 
     /** Commits all events of the epoch up to this one. */
     void commit(long point) {
-        inside(() -> leader.committed(new MessageId(epoch, point), new MessageId(epoch, index)));
+        inside(() -> leader.onCommitted(new MessageId(epoch, point), new MessageId(epoch, index)));
     }
 
     static Message message(String text) {
@@ -126,12 +126,12 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
     }
 
     @Override
-    public void read(List<Request> requests, BodyCallback completion) {
+    public void read(List<Request> requests, BodyCallback bodyCallback) {
         reads++;
         bodiesReadMax = Math.max(bodiesReadMax, requests.size());
         List<@Nullable Message> found = new ArrayList<>();
         requests.forEach(each -> found.add(disk.get(each.position())));
-        loop.schedule(() -> completion.completed(found), READ_MILLIS * 1_000_000L);
+        loop.schedule(() -> bodyCallback.onRead(found), READ_MILLIS * 1_000_000L);
     }
 
     /** Makes everything durable that was appended. */
@@ -219,7 +219,7 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
 
         @Override
         public void deliver(long number, Message message, boolean isRedelivered) {
-            executor.assertInside();
+            executor.assertInExecutor();
             got.add(number + ":" + text(message) + (isRedelivered ? "!" : ""));
             onMessage.accept(message);
             if (onDelivery != null) {
@@ -228,8 +228,8 @@ final class LeaderFixture implements QueueLog, BodyReader, QueueDeletionListener
         }
 
         @Override
-        public void cancelled(CancelReason reason) {
-            executor.assertInside();
+        public void onCancelled(CancelReason reason) {
+            executor.assertInExecutor();
             got.add(reason.toString());
         }
     }

@@ -198,7 +198,7 @@ class LiveMessagesTest {
             MessageId to = new MessageId(from.epoch() + random.nextInt(2), from.index() + random.nextInt(100));
             IdRangeSetBuilder runs = new IdRangeSetBuilder();
             model.subMap(from, true, to, true).keySet().forEach(id -> runs.add(id.epoch(), id.index()));
-            assertThat(live.runs(from, to)).as(where).isEqualTo(runs.build());
+            assertThat(live.ids(from, to)).as(where).isEqualTo(runs.build());
             var next = model.higherEntry(from);
             assertThat(live.next(from)).as(where).isEqualTo(next == null ? null : next.getValue());
             assertThat(live.contains(from)).as(where).isEqualTo(model.containsKey(from));
@@ -212,7 +212,7 @@ class LiveMessagesTest {
         for (long index = 5000; index > 0; index--) {
             live.add(entry(1, index, 1, false));
         }
-        assertThat(live.runs()).isEqualTo(IdRangeSet.range(1, 1, 5000));
+        assertThat(live.ids()).isEqualTo(IdRangeSet.range(1, 1, 5000));
     }
 
     @Test
@@ -300,20 +300,20 @@ class LiveMessagesTest {
         for (int index = 1; index <= 1500; index++) {
             assertThat(live.findReady(cursor)).isTrue();
             assertThat(cursor.index).isEqualTo(index);
-            live.takeOut(cursor);
+            live.markUnacked(cursor);
         }
         assertThat(live.readyCount()).isEqualTo(500);
         assertThat(live.readyBytes()).isEqualTo(500);
-        assertThat(live.putBack(1, 3, true)).isZero();
-        assertThat(live.putBack(1, 3, true)).isEqualTo(LiveMessages.NOT_UNACKED);
-        cursor.moveBackTo(1, 3);
+        assertThat(live.markReady(1, 3, true)).isZero();
+        assertThat(live.markReady(1, 3, true)).isEqualTo(LiveMessages.NOT_UNACKED);
+        cursor.rewindTo(1, 3);
         assertThat(live.findReady(cursor)).isTrue();
         assertThat(cursor.index).isEqualTo(3);
-        live.takeOut(cursor);
+        live.markUnacked(cursor);
         assertThat(live.findReady(cursor)).isTrue();
         assertThat(cursor.index).isEqualTo(1501);
         live.remove(new MessageId(1, 1));
-        live.putAllBack();
+        live.markAllReady();
         assertThat(live.readyCount()).isEqualTo(1999);
     }
 }

@@ -208,7 +208,7 @@ class MessageRemoverTest {
         queue.loop.inside(queue::fsync);
         queue.detachAll();
         queue.loop.advanceMillis(50);
-        assertThat(queue.deadLetters).hasSize(DeadLetterForwarder.IN_FLIGHT_MAX);
+        assertThat(queue.deadLetters).hasSize(DeadLetterForwarder.MAX_IN_FLIGHT);
         assertThat(queue.state.live().readyCount()).isGreaterThan(1000);
         for (int i = 0; i < 100 && queue.state.live().count() > 0; i++) {
             queue.inside(() -> {
@@ -320,18 +320,18 @@ class MessageRemoverTest {
     @Test
     void expiredMessagesAreNotDeliveredWhileTheirTargetIsUnavailable() {
         queue.configure(Map.of("x-dead-letter-exchange", "dlx", "x-message-ttl", 10));
-        String[] texts = new String[DeadLetterForwarder.IN_FLIGHT_MAX + DeadLetterForwarder.WAITING_MAX + 50];
+        String[] texts = new String[DeadLetterForwarder.MAX_IN_FLIGHT + DeadLetterForwarder.MAX_WAITING + 50];
         java.util.Arrays.setAll(texts, i -> numbered("m", i));
         queue.publish(texts);
         queue.loop.advanceMillis(100);
-        assertThat(queue.deadLetters).hasSize(DeadLetterForwarder.IN_FLIGHT_MAX);
+        assertThat(queue.deadLetters).hasSize(DeadLetterForwarder.MAX_IN_FLIGHT);
         Client client = queue.consume(0);
         Client getter = queue.client(LeaderFixture.passive(true), queue.loop);
         queue.inside(() -> queue.leader.get(getter.subscription));
         assertThat(client.got).isEmpty();
         assertThat(getter.got).isEmpty();
-        queue.inside(() -> assertThat(queue.leader.statistics().deadLettering())
-                .isBetween((long) DeadLetterForwarder.WAITING_MAX, (long) texts.length));
+        queue.inside(() -> assertThat(queue.leader.statistics().pendingDeadLetters())
+                .isBetween((long) DeadLetterForwarder.MAX_WAITING, (long) texts.length));
         while (!queue.targets.isEmpty()) {
             queue.inside(() -> queue.targets.remove().run());
         }
@@ -343,7 +343,7 @@ class MessageRemoverTest {
     void atLeastOnceRefusesPublishesInsteadOfDroppingTooManyMessages() {
         queue.configure(
                 Map.of("x-dead-letter-exchange", "dlx", "x-dead-letter-strategy", "at-least-once", "x-max-length", 1));
-        String[] texts = new String[DeadLetterForwarder.IN_FLIGHT_MAX + DeadLetterForwarder.WAITING_MAX + 1];
+        String[] texts = new String[DeadLetterForwarder.MAX_IN_FLIGHT + DeadLetterForwarder.MAX_WAITING + 1];
         java.util.Arrays.setAll(texts, i -> numbered("m", i));
         queue.publish(texts);
         queue.publish("more");
@@ -367,7 +367,7 @@ class MessageRemoverTest {
             queue.publish(texts);
         }
         assertThat(client.got.size())
-                .isBetween(DeadLetterForwarder.REJECTED_MAX, DeadLetterForwarder.REJECTED_MAX + 1024);
+                .isBetween(DeadLetterForwarder.MAX_REJECTED, DeadLetterForwarder.MAX_REJECTED + 1024);
         while (!queue.targets.isEmpty()) {
             queue.inside(() -> queue.targets.remove().run());
         }

@@ -53,14 +53,14 @@ class PagingTest {
             queue.loop.inside(queue::fsync);
         }
         assertThat(client.got).hasSize(20_000);
-        assertThat(most[0]).isLessThanOrEqualTo(budget + ReadAhead.BYTES_MAX);
-        assertThat(queue.bodiesReadMax).isBetween(ReadAhead.MESSAGES_MAX / 2, ReadAhead.MESSAGES_MAX);
+        assertThat(most[0]).isLessThanOrEqualTo(budget + ReadAhead.MAX_READ_BYTES);
+        assertThat(queue.bodiesReadMax).isBetween(ReadAhead.MAX_READ_MESSAGES / 2, ReadAhead.MAX_READ_MESSAGES);
         assertThat(queue.state.live().residentCount()).isZero();
     }
 
     @Test
     void bodiesAreReadAheadDuringDeliveries() {
-        LeaderFixture queue = filled(0, 4 * ReadAhead.MESSAGES_MAX + 2000);
+        LeaderFixture queue = filled(0, 4 * ReadAhead.MAX_READ_MESSAGES + 2000);
         Client client = queue.client(options(10, false), queue.loop);
         int delivered = 0;
         int idle = 0;
@@ -91,7 +91,7 @@ class PagingTest {
         assertThat(queue.reads).isEqualTo(1);
         queue.loop.advanceMillis(10);
         assertThat(one.got.size() + two.got.size()).isEqualTo(10);
-        assertThat(queue.state.live().residentCount()).isLessThanOrEqualTo(2 * ReadAhead.MESSAGES_MAX);
+        assertThat(queue.state.live().residentCount()).isLessThanOrEqualTo(2 * ReadAhead.MAX_READ_MESSAGES);
     }
 
     @Test
@@ -135,7 +135,7 @@ class PagingTest {
         assertThat(client.got).hasSize(1000);
         queue.loop.inside(queue::fsync);
         queue.loop.inside(queue::fsync);
-        assertThat(queue.state.live().residentBytes()).isLessThanOrEqualTo(MemoryBudget.QUEUE_BYTES_MIN);
+        assertThat(queue.state.live().residentBytes()).isLessThanOrEqualTo(MemoryBudget.MIN_QUEUE_BYTES);
         queue.inside(() -> client.subscription.close());
         Client next = queue.consume(0);
         queue.loop.advanceMillis(50);
@@ -181,10 +181,10 @@ class PagingTest {
         }
         bodies.trim();
         assertThat(live.residentCount()).isEqualTo(1000);
-        assertThat(bodies.isOver()).isTrue();
+        assertThat(bodies.isOverLimit()).isTrue();
         int offered = 0;
         while (offered < 1000) {
-            var unplaced = bodies.unplaced(100_000);
+            var unplaced = bodies.nextUnjournalled(100_000);
             assertThat(unplaced).isNotEmpty();
             unplaced.forEach(entry -> live.setPosition(entry.id(), entry.id().index()));
             offered += unplaced.size();
@@ -192,7 +192,7 @@ class PagingTest {
         for (int i = 0; i < 200; i++) {
             bodies.trim();
         }
-        assertThat(live.residentBytes()).isLessThanOrEqualTo(MemoryBudget.QUEUE_BYTES_MIN);
+        assertThat(live.residentBytes()).isLessThanOrEqualTo(MemoryBudget.MIN_QUEUE_BYTES);
         bodies.close();
         assertThat(budget.bytes()).isZero();
     }
@@ -200,12 +200,12 @@ class PagingTest {
     @Test
     void queuesShareTheMemoryBudget() {
         MemoryBudget budget = new MemoryBudget(100_000_000);
-        budget.changed(0, 40_000_000);
-        assertThat(budget.queueBytesMax()).isEqualTo(Long.MAX_VALUE);
-        budget.changed(0, 20_000_000);
-        assertThat(budget.queueBytesMax()).isEqualTo(25_000_000);
-        budget.changed(40_000_000, 1000);
-        assertThat(budget.queueBytesMax()).isEqualTo(Long.MAX_VALUE);
+        budget.updateUsage(0, 40_000_000);
+        assertThat(budget.maxQueueBytes()).isEqualTo(Long.MAX_VALUE);
+        budget.updateUsage(0, 20_000_000);
+        assertThat(budget.maxQueueBytes()).isEqualTo(25_000_000);
+        budget.updateUsage(40_000_000, 1000);
+        assertThat(budget.maxQueueBytes()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QueueEventCodecTest {
     private static ByteBuffer encode(QueueEvent event) {
         RecordWriter out = new RecordWriter();
-        QueueEventCodec.writeHead(out, event);
+        QueueEventCodec.writePrefix(out, event);
         if (event instanceof QueueEvent.Published published) {
             out.putBuffer(ByteBuffer.wrap(published.message().header()));
             out.putBuffer(ByteBuffer.wrap(published.message().body()));
@@ -107,13 +107,13 @@ class QueueEventCodecTest {
                     new byte[2 + random.nextInt(20)],
                     body,
                     random.nextBoolean());
-            PublishId origin = random.nextBoolean()
+            PublishId publishId = random.nextBoolean()
                     ? null
                     : new PublishId(random.nextInt(1 << 20), random.nextLong(), random.nextLong(), random.nextLong());
             return new Published(
                     message,
-                    origin,
-                    origin == null ? 0 : random.nextLong(),
+                    publishId,
+                    publishId == null ? 0 : random.nextLong(),
                     random.nextBoolean(),
                     random.nextInt(256),
                     random.nextBoolean() ? LiveMessage.NEVER : random.nextLong());

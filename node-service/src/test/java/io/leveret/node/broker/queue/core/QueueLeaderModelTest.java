@@ -167,7 +167,7 @@ class QueueLeaderModelTest {
             queue.state.live().add(entry);
             messages.put(id, new Entry(text, true));
             ids.put(text, id);
-            queue.leader.merged(id);
+            queue.leader.onMerged(id);
         }
 
         /** A last consumer receives and acks all remaining messages. Each must come exactly once. */
@@ -224,7 +224,7 @@ class QueueLeaderModelTest {
             }
 
             @Override
-            public void cancelled(CancelReason reason) {
+            public void onCancelled(CancelReason reason) {
                 throw new AssertionError(seedText);
             }
 
@@ -253,7 +253,7 @@ class QueueLeaderModelTest {
                 }
                 if (!isFar && random.nextInt(50) == 0) {
                     isPaused = true;
-                    subscription.giveBack(number);
+                    subscription.returnUndelivered(number);
                     unsettled.remove(number);
                     entry.holder = null;
                 }

@@ -82,7 +82,7 @@ class QueueLeaderTest {
         Client other = queue.consume(1);
         client.onDelivery = number -> {
             client.subscription.pause();
-            client.subscription.giveBack(number);
+            client.subscription.returnUndelivered(number);
         };
         queue.publish("a", "b");
         assertThat(client.got).containsExactly("1:a");
@@ -196,7 +196,7 @@ class QueueLeaderTest {
         queue.inside(() -> {
             CompletionStage<Long> stage = queue.leader.get(client.subscription);
             stage.thenAccept(left -> {
-                client.executor.assertInside();
+                client.executor.assertInExecutor();
                 assertThat(client.got).hasSize(left < 0 ? before : before + 1);
                 answers.add(left);
             });
@@ -237,8 +237,8 @@ class QueueLeaderTest {
         queue.inside(() -> {
             MessageId id = new MessageId(1, 7);
             LiveMessage entry = LiveMessage.of(id, new QueueEvent.Published(message("old"), null, 0, false));
-            queue.state.live().add(entry.redelivered());
-            queue.leader.merged(id);
+            queue.state.live().add(entry.asRedelivered());
+            queue.leader.onMerged(id);
             client.subscription.settle(1, 1, Settlement.ACK);
         });
         assertThat(client.got).containsExactly("1:a", "2:old!");
@@ -318,7 +318,7 @@ class QueueLeaderTest {
         LeaderFixture far = new LeaderFixture();
         Client client = new Client(far.farLoop);
         far.loop.inside(() -> client.subscription = far.leader.subscribe(client, options(0, false)));
-        int count = 4 * SubscriptionState.IN_FLIGHT_MAX;
+        int count = 4 * SubscriptionState.MAX_IN_FLIGHT;
         far.loop.inside(() -> {
             for (int i = 0; i < count; i++) {
                 far.leader.publish(message("m" + i), null, 0, false);
@@ -327,10 +327,10 @@ class QueueLeaderTest {
         far.loop.runAll();
         assertThat(far.farLoop.waiting())
                 .as("one batch per turn")
-                .isEqualTo(SubscriptionState.IN_FLIGHT_MAX / QueueLeader.TURN_DELIVERIES_MAX);
-        assertThat(far.state.live().readyCount()).isEqualTo(count - SubscriptionState.IN_FLIGHT_MAX);
+                .isEqualTo(SubscriptionState.MAX_IN_FLIGHT / QueueLeader.MAX_DELIVERIES_PER_TURN);
+        assertThat(far.state.live().readyCount()).isEqualTo(count - SubscriptionState.MAX_IN_FLIGHT);
         far.farLoop.runAll();
-        assertThat(client.got).hasSize(SubscriptionState.IN_FLIGHT_MAX);
+        assertThat(client.got).hasSize(SubscriptionState.MAX_IN_FLIGHT);
         ManualExecutor.settle(far.loop, far.farLoop);
         assertThat(client.got).hasSize(count).endsWith(count + ":m" + (count - 1));
     }
@@ -339,7 +339,7 @@ class QueueLeaderTest {
     void theBytesInFlightToARemoteSubscriberAreBounded() {
         Client client = new Client(queue.farLoop);
         queue.loop.inside(() -> client.subscription = queue.leader.subscribe(client, options(0, false)));
-        String large = "x".repeat((int) SubscriptionState.IN_FLIGHT_BYTES_MAX / 4);
+        String large = "x".repeat((int) SubscriptionState.MAX_IN_FLIGHT_BYTES / 4);
         queue.loop.inside(() -> {
             for (int i = 0; i < 12; i++) {
                 queue.leader.publish(message(large), null, 0, false);
@@ -356,14 +356,14 @@ class QueueLeaderTest {
     void aTurnIsBoundedSoThatOtherQueuesAreServed() {
         Client client = new Client(queue.loop);
         client.onDelivery = number -> client.subscription.settle(number, number, Settlement.ACK);
-        for (int i = 0; i < 3 * QueueLeader.TURN_DELIVERIES_MAX; i++) {
+        for (int i = 0; i < 3 * QueueLeader.MAX_DELIVERIES_PER_TURN; i++) {
             queue.publish("m");
         }
         queue.loop.inside(() -> client.subscription = queue.leader.subscribe(client, options(10, false)));
-        assertThat(client.got).hasSize(QueueLeader.TURN_DELIVERIES_MAX);
+        assertThat(client.got).hasSize(QueueLeader.MAX_DELIVERIES_PER_TURN);
         assertThat(queue.loop.waiting()).isEqualTo(1);
         queue.loop.runAll();
-        assertThat(client.got).hasSize(3 * QueueLeader.TURN_DELIVERIES_MAX);
+        assertThat(client.got).hasSize(3 * QueueLeader.MAX_DELIVERIES_PER_TURN);
         assertThat(queue.state.live().count()).isZero();
     }
 
@@ -389,7 +389,7 @@ class QueueLeaderTest {
     void deletionNotifiesTheConsumers() {
         Client near = queue.consume(0);
         Client far = queue.client(options(0, false), queue.farLoop);
-        queue.inside(() -> queue.leader.end(Subscriber.CancelReason.QUEUE_DELETED));
+        queue.inside(() -> queue.leader.cancelAndClose(Subscriber.CancelReason.QUEUE_DELETED));
         assertThat(near.got).containsExactly("QUEUE_DELETED");
         assertThat(far.got).containsExactly("QUEUE_DELETED");
     }

@@ -27,13 +27,13 @@ class UnsettledDeliveriesTest {
                 long from = model.isEmpty() || random.nextInt(3) > 0 ? number - random.nextInt(60) : model.firstKey();
                 long to = from + random.nextInt(5);
                 List<Long> settled = new ArrayList<>();
-                for (int at = deliveries.placeOf(from); at < deliveries.end() && deliveries.number(at) <= to; at++) {
+                for (int at = deliveries.slotOf(from); at < deliveries.end() && deliveries.number(at) <= to; at++) {
                     if (deliveries.isUnsettled(at)) {
                         settled.add(deliveries.index(at));
                         deliveries.settle(at);
                     }
                 }
-                deliveries.tidy();
+                deliveries.trim();
                 assertThat(settled)
                         .as("seed " + seed)
                         .isEqualTo(new ArrayList<>(
@@ -50,11 +50,11 @@ class UnsettledDeliveriesTest {
         deliveries.add(1, 1, 1);
         for (long number = 2; number < 100_000; number++) {
             deliveries.add(number, 1, number);
-            deliveries.settle(deliveries.placeOf(number));
-            deliveries.tidy();
+            deliveries.settle(deliveries.slotOf(number));
+            deliveries.trim();
         }
         assertThat(deliveries.count()).isEqualTo(1);
         assertThat(deliveries.capacity()).isLessThanOrEqualTo(16);
-        assertThat(deliveries.index(deliveries.placeOf(1))).isEqualTo(1);
+        assertThat(deliveries.index(deliveries.slotOf(1))).isEqualTo(1);
     }
 }

@@ -30,15 +30,15 @@ class DeadLettersTest {
     }
 
     private void open(ChannelKey channel, long session, long sourceEpoch) {
-        target.core.received(new OriginMessage.Open(channel, 5, session, SOURCE, sourceEpoch));
+        target.core.onMessage(new OriginMessage.Open(channel, 5, session, SOURCE, sourceEpoch));
     }
 
     private void send(ChannelKey channel, long session, long number, Message deadLetter) {
-        target.core.received(new OriginMessage.Publish(channel, 5, session, number, number, 0, deadLetter));
+        target.core.onMessage(new OriginMessage.Publish(channel, 5, session, number, number, 0, deadLetter));
     }
 
     private void settled(ChannelKey channel, long session, MessageId floor, IdRangeSet deadLetters) {
-        target.core.received(new OriginMessage.DeadLettersSettled(channel, 5, session, SOURCE, floor, deadLetters));
+        target.core.onMessage(new OriginMessage.DeadLettersSettled(channel, 5, session, SOURCE, floor, deadLetters));
         target.fsync();
     }
 
@@ -86,8 +86,8 @@ class DeadLettersTest {
                 .as("the first was consumed here, so the copy is not accepted")
                 .isZero();
         settled(FIRST, 1, MessageId.ZERO, IdRangeSet.of(new MessageId(4, 1)));
-        assertThat(target.state.dedupe().deadLetterSources()).isEmpty();
-        assertThat(target.state.dedupe().channelCount()).isZero();
+        assertThat(target.state.dedupeTables().deadLetterSources()).isEmpty();
+        assertThat(target.state.dedupeTables().channelCount()).isZero();
     }
 
     @Test
@@ -98,10 +98,10 @@ class DeadLettersTest {
         send(FIRST, 1, 3, deadLetter(4, 2));
         send(FIRST, 1, 4, deadLetter(4, 3));
         settled(FIRST, 1, new MessageId(4, 2), IdRangeSet.of(new MessageId(4, 3)));
-        assertThat(target.state.dedupe().held(PublishId.ofDeadLetter(SOURCE, new MessageId(4, 2))))
+        assertThat(target.state.dedupeTables().acceptedId(PublishId.ofDeadLetter(SOURCE, new MessageId(4, 2))))
                 .isNotNull();
         for (MessageId gone : List.of(new MessageId(3, 9), new MessageId(4, 1), new MessageId(4, 3))) {
-            assertThat(target.state.dedupe().held(PublishId.ofDeadLetter(SOURCE, gone)))
+            assertThat(target.state.dedupeTables().acceptedId(PublishId.ofDeadLetter(SOURCE, gone)))
                     .isNull();
         }
     }
@@ -127,11 +127,11 @@ class DeadLettersTest {
         send(FIRST, 1, 1, deadLetter(4, 1));
         target.fsync();
         target.core.tick(0);
-        assertThat(target.state.dedupe().deadLetterSources()).containsExactly(SOURCE);
+        assertThat(target.state.dedupeTables().deadLetterSources()).containsExactly(SOURCE);
         target.deletedQueues.add(SOURCE);
         target.core.tick(0);
         target.fsync();
-        assertThat(target.state.dedupe().deadLetterSources()).isEmpty();
+        assertThat(target.state.dedupeTables().deadLetterSources()).isEmpty();
     }
 
     @Test
@@ -142,10 +142,10 @@ class DeadLettersTest {
         Map<ChannelKey, OriginChannel> origins = new HashMap<>();
         assertThat(sources.admit(new OriginMessage.Open(FIRST, 5, 1, SOURCE, 4), origins))
                 .isTrue();
-        sources.forgetDeleted();
+        sources.removeDeletedSources();
         assertThat(sources.count()).isEqualTo(1);
         target.deletedQueues.add(SOURCE);
-        sources.forgetDeleted();
+        sources.removeDeletedSources();
         assertThat(sources.count()).isZero();
     }
 
@@ -156,12 +156,12 @@ class DeadLettersTest {
         dedupe.accept(deadLetter, 5, 1);
         dedupe.accept(PublishId.ofDeadLetter(SOURCE, new MessageId(4, 2)), 9, 1);
         dedupe.freeze(8);
-        dedupe.forgetDeadLetters(SOURCE, new MessageId(4, 3), new IdRangeSet());
-        assertThat(dedupe.held(deadLetter)).isEqualTo(new MessageId(5, 1));
-        assertThat(dedupe.held(PublishId.ofDeadLetter(SOURCE, new MessageId(4, 2))))
+        dedupe.removeDeadLetters(SOURCE, new MessageId(4, 3), new IdRangeSet());
+        assertThat(dedupe.acceptedId(deadLetter)).isEqualTo(new MessageId(5, 1));
+        assertThat(dedupe.acceptedId(PublishId.ofDeadLetter(SOURCE, new MessageId(4, 2))))
                 .isNull();
         dedupe.thaw();
-        dedupe.forgetDeadLetters(SOURCE, new MessageId(4, 3), new IdRangeSet());
+        dedupe.removeDeadLetters(SOURCE, new MessageId(4, 3), new IdRangeSet());
         assertThat(dedupe.channelCount()).isZero();
     }
 
@@ -178,27 +178,27 @@ class DeadLettersTest {
             }
 
             @Override
-            public void answered(long number, boolean isConfirmed) {
+            public void onResult(long number, boolean isConfirmed) {
                 log.add("answered " + number);
             }
 
             @Override
-            public void finished() {
+            public void onFinished() {
                 log.add("finished");
             }
         });
         origin.publish(1, deadLetter(4, 1), 0);
         origin.tick(Long.MAX_VALUE / 4);
-        origin.deadLettersSettled(MessageId.ZERO, IdRangeSet.of(new MessageId(4, 1)));
+        origin.sendDeadLettersSettled(MessageId.ZERO, IdRangeSet.of(new MessageId(4, 1)));
         assertThat(log).isEmpty();
-        origin.leader(2, 5, 1);
-        origin.deadLettersSettled(MessageId.ZERO, IdRangeSet.of(new MessageId(4, 1)));
+        origin.updateLeader(2, 5, 1);
+        origin.sendDeadLettersSettled(MessageId.ZERO, IdRangeSet.of(new MessageId(4, 1)));
         assertThat(log).containsExactly("open 77 4", "Publish", "DeadLettersSettled");
         origin.close();
-        origin.leader(3, 6, 1);
+        origin.updateLeader(3, 6, 1);
         assertThat(log.subList(3, log.size())).containsExactly("Close", "open 77 4", "Close");
-        assertThat(origin.unanswered()).isZero();
-        origin.received(new OriginMessage.PublishResult(FIRST, 1, 2, true));
+        assertThat(origin.pendingCount()).isZero();
+        origin.onMessage(new OriginMessage.PublishResult(FIRST, 1, 2, true));
         assertThat(log).endsWith("finished").doesNotContain("answered 1");
     }
 }

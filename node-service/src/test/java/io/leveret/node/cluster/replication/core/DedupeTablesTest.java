@@ -57,41 +57,41 @@ class DedupeTablesTest {
             dedupe.accept(origin(number), 4, number);
             dedupe.trim(origin(number), number);
         }
-        assertThat(dedupe.held(origin(1))).isEqualTo(new MessageId(3, 10));
+        assertThat(dedupe.acceptedId(origin(1))).isEqualTo(new MessageId(3, 10));
         assertThat(dedupe.channel(new ChannelKey(1, 1, 1)).count())
                 .as("a frozen entry at the head does not keep later ones")
                 .isLessThan(64);
         DedupeTables.FreezeState before = dedupe.thaw();
         dedupe.trim(origin(1000), 1000);
-        assertThat(dedupe.held(origin(1))).isNull();
+        assertThat(dedupe.acceptedId(origin(1))).isNull();
         assertThat(before.epoch()).isEqualTo(4);
     }
 
     @Test
     void resentPublishesAreRememberedUpToABound() {
-        for (int number = 0; number <= DedupeTables.RESENT_MAX; number++) {
-            dedupe.noteResent(origin(number), new MessageId(1, number));
+        for (int number = 0; number <= DedupeTables.MAX_RESENT_ENTRIES; number++) {
+            dedupe.recordResent(origin(number), new MessageId(1, number));
         }
-        assertThat(dedupe.resentCount()).isEqualTo(DedupeTables.RESENT_MAX);
-        assertThat(dedupe.resent(origin(0))).as("the oldest entry is gone").isNull();
-        assertThat(dedupe.resent(origin(1))).isEqualTo(new MessageId(1, 1));
+        assertThat(dedupe.resentCount()).isEqualTo(DedupeTables.MAX_RESENT_ENTRIES);
+        assertThat(dedupe.resentId(origin(0))).as("the oldest entry is gone").isNull();
+        assertThat(dedupe.resentId(origin(1))).isEqualTo(new MessageId(1, 1));
     }
 
     @Test
     void publishesOfALostChannelCountAsResent() {
         dedupe.accept(origin(7), 1, 3);
-        dedupe.close(new ChannelKey(1, 1, 1), true);
-        assertThat(dedupe.held(origin(7))).isNull();
-        assertThat(dedupe.resent(origin(7))).isEqualTo(new MessageId(1, 3));
+        dedupe.closeChannel(new ChannelKey(1, 1, 1), true);
+        assertThat(dedupe.acceptedId(origin(7))).isNull();
+        assertThat(dedupe.resentId(origin(7))).isEqualTo(new MessageId(1, 3));
     }
 
     @Test
     void anUndonePublishLeavesNoEntry() {
         long before = dedupe.accept(origin(7), 1, 3);
         long second = dedupe.accept(origin(9), 1, 4);
-        dedupe.takeBack(origin(9), second);
-        assertThat(dedupe.channel(new ChannelKey(1, 1, 1)).highest).isEqualTo(7);
-        dedupe.takeBack(origin(7), before);
+        dedupe.undoAccept(origin(9), second);
+        assertThat(dedupe.channel(new ChannelKey(1, 1, 1)).highestNumber).isEqualTo(7);
+        dedupe.undoAccept(origin(7), before);
         assertThat(dedupe.channelCount()).isZero();
     }
 }

@@ -17,7 +17,7 @@ public record FixedDefinitions(Set<String> queues, Set<String> deadLettering)
     }
 
     @Override
-    public long removalsHeardAt(long now) {
+    public long removalsReceivedAt(long now) {
         return Long.MAX_VALUE;
     }
 
@@ -27,12 +27,12 @@ public record FixedDefinitions(Set<String> queues, Set<String> deadLettering)
     }
 
     @Override
-    public void remove() {
+    public void applyRemovals() {
         throw new IllegalStateException("no removal waits");
     }
 
     @Override
-    public long untilMillis(long now) {
+    public long syncedUntilMillis(long now) {
         return now;
     }
 }

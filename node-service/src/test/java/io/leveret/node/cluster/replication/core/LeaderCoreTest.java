@@ -147,9 +147,9 @@ class LeaderCoreTest {
     void aPublishOutsideItsSessionIsIgnored() {
         LeaderFixture it = leader();
         Message message = new Message("x", "q", new byte[2], new byte[1], true);
-        it.core.received(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 2, 1, 1, 0, message));
-        it.core.received(new OriginMessage.Publish(LeaderFixture.CHANNEL, 4, 1, 1, 1, 0, message));
-        it.core.refusePublishes(true);
+        it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 2, 1, 1, 0, message));
+        it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 4, 1, 1, 1, 0, message));
+        it.core.setRefusingPublishes(true);
         it.publish(1, true);
         assertThat(it.taken()).containsExactly("not leader 2", "not leader 1", "not leader 1");
         assertThat(it.state.end()).isEqualTo(MessageId.ZERO);
@@ -158,9 +158,9 @@ class LeaderCoreTest {
     @Test
     void aRefusalEndsTheSession() {
         LeaderFixture it = leader();
-        it.core.refusePublishes(true);
+        it.core.setRefusingPublishes(true);
         it.publish(1, true);
-        it.core.refusePublishes(false);
+        it.core.setRefusingPublishes(false);
         it.publish(2, true);
         assertThat(it.taken()).as("otherwise 1 would come after 2").containsExactly("not leader 1", "not leader 1");
         assertThat(it.state.end()).isEqualTo(MessageId.ZERO);
@@ -170,8 +170,8 @@ class LeaderCoreTest {
     void aResentPublishIsNewIfNoEarlierLeaderCanHaveDeliveredIt() {
         LeaderFixture it = leader();
         Message message = new Message("x", "q", new byte[2], new byte[1], true);
-        it.core.received(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 1, 1, 5, message));
-        it.core.received(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 2, 1, 4, message));
+        it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 1, 1, 5, message));
+        it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 2, 1, 4, message));
         assertThat(it.state.queue().live().get(new MessageId(5, 1)).isRedelivered())
                 .isFalse();
         assertThat(it.state.queue().live().get(new MessageId(5, 2)).isRedelivered())
@@ -186,16 +186,16 @@ class LeaderCoreTest {
         OriginCore origin = new OriginCore(LeaderFixture.CHANNEL, 1000, new OriginOutput() {
             @Override
             public void send(int leader, OriginMessage.ToLeader message) {
-                it.core.received(message);
+                it.core.onMessage(message);
             }
 
             @Override
-            public void answered(long number, boolean isConfirmed) {}
+            public void onResult(long number, boolean isConfirmed) {}
 
             @Override
-            public void finished() {}
+            public void onFinished() {}
         });
-        origin.leader(1, 1, 0);
+        origin.updateLeader(1, 1, 0);
         Message message = new Message("x", "q", new byte[2], new byte[1], true);
         origin.publish(1, message, false, 0);
         origin.publish(2, message, true, 0);
@@ -209,13 +209,13 @@ class LeaderCoreTest {
     void aClosedChannelIsAnsweredAndForgotten() {
         LeaderFixture it = leader();
         it.publish(1, true);
-        it.core.received(new OriginMessage.Close(LeaderFixture.CHANNEL, 5, 1, 2));
+        it.core.onMessage(new OriginMessage.Close(LeaderFixture.CHANNEL, 5, 1, 2));
         it.fsync();
         assertThat(it.taken()).containsExactlyInAnyOrder("ack 1..1", "ack 2..2");
         it.publish(3, true);
         assertThat(it.taken()).as("its session is over").containsExactly("not leader 1");
-        it.core.received(new OriginMessage.Open(LeaderFixture.CHANNEL, 5, 2));
-        it.core.received(new OriginMessage.Close(LeaderFixture.CHANNEL, 5, 2, 2));
+        it.core.onMessage(new OriginMessage.Open(LeaderFixture.CHANNEL, 5, 2));
+        it.core.onMessage(new OriginMessage.Close(LeaderFixture.CHANNEL, 5, 2, 2));
         it.fsync();
         assertThat(it.taken()).as("a second Close is answered, too").containsExactly("ack 2..2");
     }
@@ -264,14 +264,14 @@ class LeaderCoreTest {
             it.core.tick(now);
         }
         it.taken();
-        it.core.disconnected(2);
+        it.core.onDisconnected(2);
         it.hello(2, 2, new MessageId(5, 1));
         long again = now;
         for (; now < again + LeaderFixture.DEADLINE; now += 100) {
             it.core.tick(now);
         }
         assertThat(it.taken()).as("the new session has the whole deadline").isEmpty();
-        it.core.disconnected(2);
+        it.core.onDisconnected(2);
         it.hello(2, 3, new MessageId(5, 1));
         it.core.tick(now);
         assertThat(it.taken()).as("new connections do not extend the deadline").containsExactly("shrink 2");
@@ -303,10 +303,10 @@ class LeaderCoreTest {
         assertThat(it.reads).as("one batch at a time").hasSize(1);
         assertThat(it.reads.get(0)).hasSize(2);
         it.taken();
-        it.core.bodiesRead(session, copies(it.reads.get(0)));
+        it.core.onBodiesRead(session, copies(it.reads.get(0)));
         it.answer(3, 1, 3, 3, 2, 2);
         assertThat(it.reads).hasSize(2);
-        it.core.bodiesRead(session, copies(it.reads.get(1)));
+        it.core.onBodiesRead(session, copies(it.reads.get(1)));
         it.answer(3, 1, 3, 3, 3, 2);
         assertThat(it.taken()).as("the last backfill is not on disk").isEmpty();
         it.answer(3, 1, 3, 3, 3, 3);
@@ -334,7 +334,7 @@ class LeaderCoreTest {
                 .findFirst()
                 .orElseThrow();
         it.settle(1);
-        it.core.bodiesRead(session, copies(it.reads.get(0)));
+        it.core.onBodiesRead(session, copies(it.reads.get(0)));
         it.fsync();
         it.answer(3, 1, 2, 2, 1, 1);
         assertThat(session.missingCount()).isEqualTo(1);
@@ -348,7 +348,7 @@ class LeaderCoreTest {
         for (boolean isRuleThere : new boolean[] {true, false}) {
             ProtocolRules rules = isRuleThere
                     ? ProtocolRules.ALL
-                    : ProtocolRules.allBut(ProtocolRule.JOIN_NEEDS_COMMITTED_COMPARISON);
+                    : ProtocolRules.allExcept(ProtocolRule.JOIN_NEEDS_COMMITTED_COMPARISON);
             LeaderFixture it = new LeaderFixture(SETTINGS, rules, 2);
             it.hello(2, 1, MessageId.ZERO);
             it.publish(1, true);
@@ -434,7 +434,7 @@ class LeaderCoreTest {
         LeaderFixture it = new LeaderFixture(new LeaderSettings(1, false, true, 100, 1 << 20, 1), ProtocolRules.ALL, 2);
         for (int number = 1; number <= 5; number++) {
             Message message = new Message("x", "q", new byte[400_000], new byte[0], true);
-            it.core.received(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, number, 1, 0, message));
+            it.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, number, 1, 0, message));
         }
         it.hello(3, 1, MessageId.ZERO);
         it.heldNothing(3, 1, new MessageId(5, 5));

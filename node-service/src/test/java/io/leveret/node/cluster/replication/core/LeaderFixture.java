@@ -69,7 +69,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
                 Map.of(1, 1L, 2, 1L, 3, 1L, 9, 1L));
         core = new LeaderCore(state, placement, settings, this, this, rules);
         core.start();
-        core.received(new OriginMessage.Open(CHANNEL, epoch, 1));
+        core.onMessage(new OriginMessage.Open(CHANNEL, epoch, 1));
     }
 
     /** The leader of a new queue without mirrors. */
@@ -92,12 +92,12 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     void settle(long number, IdRangeSet ids) {
-        core.received(new OriginMessage.Settle(CHANNEL, 5, 1, number, ids));
+        core.onMessage(new OriginMessage.Settle(CHANNEL, 5, 1, number, ids));
     }
 
     void publish(long number, boolean isPersistent) {
         Message message = new Message("x", "q", new byte[2], new byte[10], isPersistent);
-        core.received(new OriginMessage.Publish(CHANNEL, 5, 1, number, 1, 0, message));
+        core.onMessage(new OriginMessage.Publish(CHANNEL, 5, 1, number, 1, 0, message));
     }
 
     MessageId settle(long index) {
@@ -105,7 +105,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     void fsync() {
-        state.durable(appended);
+        state.markDurable(appended);
         core.advance();
     }
 
@@ -114,7 +114,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
         if (baseEnd.index() > 0) {
             ends.set(baseEnd.epoch(), baseEnd.index());
         }
-        core.received(node, new ReplicaMessage.Hello(5, session(number), ends, baseEnd, new IdRangeSet()));
+        core.onMessage(node, new ReplicaMessage.Hello(5, session(number), ends, baseEnd, new IdRangeSet()));
     }
 
     static SessionId session(long hello) {
@@ -122,7 +122,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     void answer(int node, long hello, long received, long durable, long controls, long durableControls) {
-        core.received(
+        core.onMessage(
                 node,
                 new ReplicaMessage.ReplicationAck(
                         5,
@@ -136,7 +136,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
 
     /** The mirror reports that it holds nothing. */
     void heldNothing(int node, long hello, MessageId to) {
-        core.received(
+        core.onMessage(
                 node,
                 new ReplicaMessage.Held(5, session(hello), MessageId.ZERO, to, new IdRangeSet(), new IdRangeSet()));
         core.advance();
@@ -144,7 +144,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
 
     void apply(ReplicaSet next) {
         placement = next;
-        core.placement(next);
+        core.updatePlacement(next);
         core.advance();
     }
 
@@ -154,7 +154,7 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     @Override
-    public void released(LiveMessage entry) {
+    public void onReleased(LiveMessage entry) {
         log.add("released " + entry.id());
     }
 
@@ -164,12 +164,12 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     @Override
-    public void stream(ReplicaRecord.Event event, List<MirrorSession> sessions) {
+    public void sendEvent(ReplicaRecord.Event event, List<MirrorSession> sessions) {
         sessions.forEach(each -> log.add(each.node() + " gets " + event.id()));
     }
 
     @Override
-    public void committed(List<MirrorSession> sessions) {}
+    public void onCommitted(List<MirrorSession> sessions) {}
 
     @Override
     public void readForBackfill(MirrorSession session, List<LiveMessage> wanted) {
@@ -178,9 +178,9 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
 
     @Override
     public void settle(IdRangeSet ids) {
-        IdRangeSet held = state.queue().live().runs();
+        IdRangeSet held = state.queue().live().ids();
         IdRangeSetBuilder gone = new IdRangeSetBuilder();
-        for (int run = 0; run < ids.runCount(); run++) {
+        for (int run = 0; run < ids.rangeCount(); run++) {
             for (long index = ids.firstIndex(run); index <= ids.lastIndex(run); index++) {
                 if (held.contains(new MessageId(ids.epoch(run), index))) {
                     gone.add(ids.epoch(run), index);
@@ -193,8 +193,8 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     @Override
-    public @Nullable MessageId accept(Message message, @Nullable PublishId origin, long floor, boolean isResent) {
-        return core.append(new QueueEvent.Published(message, origin, floor, isResent));
+    public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
+        return core.append(new QueueEvent.Published(message, publishId, floor, isResent));
     }
 
     @Override
@@ -203,15 +203,15 @@ final class LeaderFixture implements LeaderOutput, MetadataProposals {
     }
 
     @Override
-    public void merged(MessageId id) {}
+    public void onMerged(MessageId id) {}
 
     @Override
-    public void answer(ChannelKey channel, long from, long to, boolean isConfirmed) {
+    public void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed) {
         log.add((isConfirmed ? "ack " : "nack ") + from + ".." + to);
     }
 
     @Override
-    public void notLeader(ChannelKey channel, long epoch, long session) {
+    public void sendNotLeader(ChannelKey channel, long epoch, long session) {
         log.add("not leader " + session);
     }
 

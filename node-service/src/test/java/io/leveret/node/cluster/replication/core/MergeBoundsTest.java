@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** During a merge, a replica reads only a bounded number of bytes into memory at once. */
 class MergeBoundsTest {
     private static final int LEADER = 1;
-    private static final int HALF = (int) (MergeBack.WANTED_BYTES_MAX / 2);
+    private static final int HALF = (int) (MergeBack.MAX_BATCH_BYTES / 2);
 
     private final ReplicaState state = new ReplicaState(true);
     private final Merged output = new Merged();
@@ -29,7 +29,7 @@ class MergeBoundsTest {
         public void append(ReplicaRecord record) {}
 
         @Override
-        public void released(LiveMessage entry) {}
+        public void onReleased(LiveMessage entry) {}
 
         @Override
         public void send(int node, ReplicaMessage message) {}
@@ -54,22 +54,22 @@ class MergeBoundsTest {
     private void asksForFive(int headerBytes, int bodyBytes) {
         for (int i = 1; i <= 5; i++) {
             Message message = new Message("", "q", new byte[headerBytes], new byte[bodyBytes], true);
-            PublishId origin = new PublishId(1, 1, 1, i);
+            PublishId publishId = new PublishId(1, 1, 1, i);
             state.apply(new ReplicaRecord.Queued(
-                    new MessageId(1, i), new QueueEvent.Published(message.withOrigin(origin), origin, i, false)));
+                    new MessageId(1, i), new QueueEvent.Published(message.withOrigin(publishId), publishId, i, false)));
         }
         MirrorCore replica = new MirrorCore(2, 7, 1, 0, state, output);
-        replica.placement(new ReplicaSet(1, 2, LEADER, 1, true, 0, List.of(), Map.of()));
-        replica.connected(LEADER);
+        replica.updatePlacement(new ReplicaSet(1, 2, LEADER, 1, true, 0, List.of(), Map.of()));
+        replica.onConnected(LEADER);
         replica.tick();
-        ReplicaMessage.SessionId session = new ReplicaMessage.SessionId(7, 1, replica.hello());
-        replica.received(LEADER, new ReplicaMessage.Survey(2, session, new MessageId(2, 0)));
+        ReplicaMessage.SessionId session = new ReplicaMessage.SessionId(7, 1, replica.lastHelloNumber());
+        replica.onMessage(LEADER, new ReplicaMessage.Survey(2, session, new MessageId(2, 0)));
         IdRangeSet wanted = new IdRangeSet();
         for (int i = 1; i <= 5; i++) {
             wanted.add(new MessageId(1, i));
         }
 
-        replica.received(LEADER, new ReplicaMessage.MergeRequest(2, session, new MessageId(1, 5), wanted));
+        replica.onMessage(LEADER, new ReplicaMessage.MergeRequest(2, session, new MessageId(1, 5), wanted));
 
         assertThat(output.reads).containsExactly(List.of(new MessageId(1, 1), new MessageId(1, 2)));
         assertThat(output.covered.last()).isEqualTo(new MessageId(1, 2));

@@ -66,7 +66,7 @@ class MirrorEvictionTest implements MirrorNodes {
 
     private void start(LeaderSettings settings, Integer... inSync) {
         leader = new LeaderFixture(settings, ProtocolRules.ALL, inSync);
-        leader.core.evictBy(new MirrorEviction(6 * CHECK, this, () -> now));
+        leader.core.enableEviction(new MirrorEviction(6 * CHECK, this, () -> now));
         List.of(inSync).forEach(node -> leader.hello(node, 1, MessageId.ZERO));
     }
 

@@ -25,18 +25,18 @@ class OriginCoreTest {
         }
 
         @Override
-        public void answered(long number, boolean isConfirmed) {
+        public void onResult(long number, boolean isConfirmed) {
             log.add((isConfirmed ? "ack " : "nack ") + number);
         }
 
         @Override
-        public void finished() {
+        public void onFinished() {
             log.add("finished");
         }
     });
 
     private void answer(long from, long to, boolean isConfirmed) {
-        origin.received(new OriginMessage.PublishResult(CHANNEL, from, to, isConfirmed));
+        origin.onMessage(new OriginMessage.PublishResult(CHANNEL, from, to, isConfirmed));
     }
 
     private List<String> taken() {
@@ -48,24 +48,24 @@ class OriginCoreTest {
     @Test
     void everyNewLeaderGetsAllUnansweredPublishesInOrder() {
         origin.publish(1, MESSAGE, 0);
-        origin.leader(2, 7, 1);
+        origin.updateLeader(2, 7, 1);
         origin.publish(3, MESSAGE, 0);
         origin.publish(4, MESSAGE, 0);
         assertThat(taken()).containsExactly("2:Open1", "2:1 floor 1", "2:3 floor 1", "2:4 floor 1");
         answer(1, 1, true);
-        origin.leader(3, 8, 1);
+        origin.updateLeader(3, 8, 1);
         assertThat(taken()).containsExactly("ack 1", "3:Open2", "3:3! floor 3", "3:4! floor 3");
     }
 
     @Test
     void acksOfATransactionAreSentToEveryNewLeaderUntilTheyAreAnswered() {
-        origin.leader(2, 7, 1);
+        origin.updateLeader(2, 7, 1);
         origin.publish(1, MESSAGE, 0);
         origin.settle(2, IdRangeSet.range(7, 1, 3), 0);
         origin.publish(3, MESSAGE, 0);
         assertThat(taken()).containsExactly("2:Open1", "2:1 floor 1", "2:Settle1", "2:3 floor 1");
         answer(1, 1, true);
-        origin.leader(3, 8, 1);
+        origin.updateLeader(3, 8, 1);
         assertThat(taken()).containsExactly("ack 1", "3:Open2", "3:Settle2", "3:3! floor 2");
         answer(2, 3, true);
         assertThat(taken()).containsExactly("ack 2", "ack 3");
@@ -77,15 +77,15 @@ class OriginCoreTest {
     @Test
     void aNewConnectionOrARefusalStartsAnotherSession() {
         origin.publish(1, MESSAGE, 0);
-        origin.leader(2, 7, 1);
-        origin.leader(2, 7, 1);
+        origin.updateLeader(2, 7, 1);
+        origin.updateLeader(2, 7, 1);
         assertThat(taken()).hasSize(2);
-        origin.leader(2, 7, 2);
+        origin.updateLeader(2, 7, 2);
         assertThat(taken()).containsExactly("2:Open2", "2:1! floor 1");
-        origin.received(new OriginMessage.NotLeader(CHANNEL, 7, 1));
+        origin.onMessage(new OriginMessage.NotLeader(CHANNEL, 7, 1));
         origin.retry();
         assertThat(taken()).as("the refusal of an older session is ignored").isEmpty();
-        origin.received(new OriginMessage.NotLeader(CHANNEL, 7, 2));
+        origin.onMessage(new OriginMessage.NotLeader(CHANNEL, 7, 2));
         origin.publish(2, MESSAGE, 0);
         assertThat(taken()).as("nothing is sent without a session").isEmpty();
         origin.retry();
@@ -94,7 +94,7 @@ class OriginCoreTest {
 
     @Test
     void onlyUnansweredPublishesAreAnswered() {
-        origin.leader(2, 7, 1);
+        origin.updateLeader(2, 7, 1);
         for (int number = 1; number <= 40; number++) {
             origin.publish(number, MESSAGE, 0);
         }
@@ -103,21 +103,21 @@ class OriginCoreTest {
         answer(1, 4, true);
         answer(2, 3, true);
         assertThat(taken()).containsExactly("nack 3", "ack 1", "ack 2", "ack 4");
-        assertThat(origin.unanswered()).isEqualTo(36);
+        assertThat(origin.pendingCount()).isEqualTo(36);
     }
 
     @Test
     void whatOthersPublishAgainDoesNotReachTheNextLeader() {
-        origin.leader(2, 7, 1);
+        origin.updateLeader(2, 7, 1);
         origin.publish(1, MESSAGE, 0);
-        origin.leader(ReplicaSet.NOBODY, 0, 0);
+        origin.updateLeader(ReplicaSet.NO_NODE, 0, 0);
         origin.publish(2, MESSAGE, 0);
         taken();
-        origin.drop();
+        origin.discardPending();
         origin.close();
-        origin.leader(3, 8, 1);
+        origin.updateLeader(3, 8, 1);
         assertThat(taken()).containsExactly("3:Open2", "3:Close2");
-        assertThat(origin.unanswered()).isZero();
+        assertThat(origin.pendingCount()).isZero();
     }
 
     @Test
@@ -128,29 +128,29 @@ class OriginCoreTest {
         assertThat(taken()).isEmpty();
         origin.tick(100);
         assertThat(taken()).containsExactly("nack 1");
-        origin.leader(2, 7, 1);
+        origin.updateLeader(2, 7, 1);
         assertThat(taken()).containsExactly("2:Open1", "2:2 floor 2");
     }
 
     @Test
     void aDeletedQueueConfirmsEverything() {
-        origin.leader(2, 7, 1);
+        origin.updateLeader(2, 7, 1);
         origin.publish(1, MESSAGE, 0);
         taken();
-        origin.deleted();
+        origin.onQueueDeleted();
         origin.publish(2, MESSAGE, 0);
         assertThat(taken()).containsExactly("ack 1", "ack 2");
     }
 
     @Test
     void theLeaderIsToldOfAClosedChannelWhenAllIsAnswered() {
-        origin.leader(2, 7, 1);
+        origin.updateLeader(2, 7, 1);
         origin.publish(1, MESSAGE, 0);
         origin.close();
         taken();
         answer(1, 1, true);
         assertThat(taken()).containsExactly("ack 1", "2:Close1");
-        origin.leader(3, 8, 1);
+        origin.updateLeader(3, 8, 1);
         assertThat(taken())
                 .as("the next leader may not know that the channel is closed")
                 .containsExactly("3:Open2", "3:Close2");

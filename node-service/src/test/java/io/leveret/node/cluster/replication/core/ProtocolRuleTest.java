@@ -30,13 +30,13 @@ class ProtocolRuleTest {
             ReplicaRecord.Event event =
                     new ReplicaRecord.Queued(FIRST, new QueueEvent.Published(message(), null, 0, false));
             state.apply(event);
-            state.journal(event, MessageId.ZERO, this);
-            core.placement(led(5, 2));
-            core.connected(2);
+            state.writeToJournal(event, MessageId.ZERO, this);
+            core.updatePlacement(led(5, 2));
+            core.onConnected(2);
         }
 
         void adopt(long hello) {
-            core.received(
+            core.onMessage(
                     2, new ReplicaMessage.Adopt(5, new ReplicaMessage.SessionId(1, 1, hello), FIRST, MessageId.ZERO));
             core.flush();
         }
@@ -45,7 +45,7 @@ class ProtocolRuleTest {
         public void append(ReplicaRecord record) {}
 
         @Override
-        public void released(LiveMessage entry) {}
+        public void onReleased(LiveMessage entry) {}
 
         @Override
         public void send(int node, ReplicaMessage message) {
@@ -64,25 +64,25 @@ class ProtocolRuleTest {
     @Test
     void aMirrorKeepsToTheHighestEpoch() {
         Mirror mirror = new Mirror(ProtocolRules.ALL);
-        mirror.core.placement(led(4, 3));
+        mirror.core.updatePlacement(led(4, 3));
         assertThat(mirror.core.epoch()).isEqualTo(5);
 
-        Mirror unfenced = new Mirror(ProtocolRules.allBut(ProtocolRule.EPOCHS_ARE_FENCED));
-        unfenced.core.placement(led(4, 3));
+        Mirror unfenced = new Mirror(ProtocolRules.allExcept(ProtocolRule.EPOCHS_ARE_FENCED));
+        unfenced.core.updatePlacement(led(4, 3));
         assertThat(unfenced.core.epoch()).isEqualTo(4);
     }
 
     @Test
     void aMirrorTakesOnlyTheAnswerToItsLastHello() {
         Mirror mirror = new Mirror(ProtocolRules.ALL);
-        mirror.core.connected(2);
+        mirror.core.onConnected(2);
         mirror.adopt(1);
         assertThat(mirror.core.isStreaming()).isFalse();
         mirror.adopt(2);
         assertThat(mirror.core.isStreaming()).isTrue();
 
-        Mirror unnumbered = new Mirror(ProtocolRules.allBut(ProtocolRule.HELLO_IS_NUMBERED));
-        unnumbered.core.connected(2);
+        Mirror unnumbered = new Mirror(ProtocolRules.allExcept(ProtocolRule.HELLO_IS_NUMBERED));
+        unnumbered.core.onConnected(2);
         unnumbered.adopt(1);
         assertThat(unnumbered.core.isStreaming()).isTrue();
     }
@@ -90,13 +90,13 @@ class ProtocolRuleTest {
     @Test
     void aMirrorAnswersForItsDiskWhenTheSessionIsOnIt() {
         assertThat(durableBeforeTheSessionIs(ProtocolRules.ALL)).isEqualTo(MessageId.ZERO);
-        assertThat(durableBeforeTheSessionIs(ProtocolRules.allBut(ProtocolRule.DISK_ANSWER_NEEDS_SESSION_ON_DISK)))
+        assertThat(durableBeforeTheSessionIs(ProtocolRules.allExcept(ProtocolRule.DISK_ANSWER_NEEDS_SESSION_ON_DISK)))
                 .isEqualTo(FIRST);
     }
 
     private static MessageId durableBeforeTheSessionIs(ProtocolRules rules) {
         Mirror mirror = new Mirror(rules);
-        mirror.state.durable(1);
+        mirror.state.markDurable(1);
         mirror.adopt(1);
         return ((ReplicaMessage.ReplicationAck) mirror.sent.get(mirror.sent.size() - 1)).durable();
     }
@@ -104,21 +104,21 @@ class ProtocolRuleTest {
     @Test
     void aSessionEndsWithItsConnection() {
         assertThat(sessionsAfterTheConnection(ProtocolRules.ALL)).isZero();
-        assertThat(sessionsAfterTheConnection(ProtocolRules.allBut(ProtocolRule.SESSION_ENDS_WITH_CONNECTION)))
+        assertThat(sessionsAfterTheConnection(ProtocolRules.allExcept(ProtocolRule.SESSION_ENDS_WITH_CONNECTION)))
                 .isOne();
     }
 
     private static int sessionsAfterTheConnection(ProtocolRules rules) {
         LeaderFixture leader = new LeaderFixture(LeaderFixture.manualSync(), rules, 2);
         leader.hello(2, 1, MessageId.ZERO);
-        leader.core.disconnected(2);
+        leader.core.onDisconnected(2);
         return leader.core.sessions().size();
     }
 
     @Test
     void anUnknownLowerNumberIsRefused() {
         assertThat(messagesAfterALowerNumber(ProtocolRules.ALL)).isOne();
-        assertThat(messagesAfterALowerNumber(ProtocolRules.allBut(ProtocolRule.UNKNOWN_LOW_NUMBER_IS_REFUSED)))
+        assertThat(messagesAfterALowerNumber(ProtocolRules.allExcept(ProtocolRule.UNKNOWN_LOW_NUMBER_IS_REFUSED)))
                 .isEqualTo(2);
     }
 
@@ -132,7 +132,7 @@ class ProtocolRuleTest {
     @Test
     void onlyPlannedMovesSinceTheFirstSendingMakeAPublishNew() {
         assertThat(isRedeliveredAfterAMove(ProtocolRules.ALL)).isTrue();
-        assertThat(isRedeliveredAfterAMove(ProtocolRules.allBut(ProtocolRule.ORDER_SINCE_FIRST_SENDING)))
+        assertThat(isRedeliveredAfterAMove(ProtocolRules.allExcept(ProtocolRule.ORDER_SINCE_FIRST_SENDING)))
                 .isFalse();
     }
 
@@ -142,7 +142,7 @@ class ProtocolRuleTest {
                 LeaderFixture.manualSync(),
                 rules,
                 List.of(new ReplicaRecord.MoveAnnounced(FIRST, true, 4, false, new IdRangeSet())));
-        leader.core.received(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 1, 1, 3, message()));
+        leader.core.onMessage(new OriginMessage.Publish(LeaderFixture.CHANNEL, 5, 1, 1, 1, 3, message()));
         return leader.state.queue().live().get(new MessageId(5, 1)).isRedelivered();
     }
 }

@@ -25,9 +25,9 @@ class ReplicaCheckpointTest {
 
     private final Map<MessageId, Long> positions = new HashMap<>();
 
-    private static Message message(Random random, PublishId origin) {
+    private static Message message(Random random, PublishId publishId) {
         byte[] header = random.nextInt(10) == 0 ? new byte[2000] : HEADER;
-        return new Message("e", "k", header, new byte[random.nextInt(20)], true).withOrigin(origin);
+        return new Message("e", "k", header, new byte[random.nextInt(20)], true).withOrigin(publishId);
     }
 
     /** A state after random events, some of which are committed. */
@@ -37,9 +37,10 @@ class ReplicaCheckpointTest {
         for (int index = 1; index < 2 + random.nextInt(60); index++) {
             MessageId id = new MessageId(3, index);
             if (live.isEmpty() || random.nextInt(3) > 0) {
-                PublishId origin = new PublishId(1, 2, random.nextInt(3), index);
+                PublishId publishId = new PublishId(1, 2, random.nextInt(3), index);
                 state.apply(new ReplicaRecord.Queued(
-                        id, new QueueEvent.Published(message(random, origin), origin, 0, random.nextInt(5) == 0)));
+                        id,
+                        new QueueEvent.Published(message(random, publishId), publishId, 0, random.nextInt(5) == 0)));
                 positions.put(id, 100L + index);
                 state.queue().live().setPosition(id, 100L + index);
                 live.add(id);
@@ -63,15 +64,15 @@ class ReplicaCheckpointTest {
             return piece;
         });
         ReplicaCheckpoint.Restored restored = new ReplicaCheckpoint.Restored(inPieces);
-        positions.forEach(restored::stored);
+        positions.forEach(restored::supplyPosition);
         return restored.state();
     }
 
     private static void assertAlike(ReplicaState actual, ReplicaState expected, String what) {
-        assertThat(actual.queue().live().runs())
+        assertThat(actual.queue().live().ids())
                 .as(what)
-                .isEqualTo(expected.queue().live().runs());
-        assertThat(actual.known()).as(what).isEqualTo(expected.known());
+                .isEqualTo(expected.queue().live().ids());
+        assertThat(actual.knownIds()).as(what).isEqualTo(expected.knownIds());
         assertThat(actual.end()).as(what).isEqualTo(expected.end());
         assertThat(actual.baseEnd()).as(what).isEqualTo(expected.baseEnd());
         expected.queue().live().forEach(entry -> {
@@ -113,13 +114,13 @@ class ReplicaCheckpointTest {
                 new QueueEvent.Published(new Message("", "", HEADER, HEADER, true), null, 0, false)));
         byte[] bytes = Seams.checkpoint(state);
         ReplicaCheckpoint.Restored restored = new ReplicaCheckpoint.Restored(new RecordReader(bytes));
-        assertThat(restored.stored(new MessageId(3, 2), 7)).isFalse();
+        assertThat(restored.supplyPosition(new MessageId(3, 2), 7)).isFalse();
         assertThat(restored.state().queue().live().get(new MessageId(3, 1)).position())
                 .isEqualTo(LiveMessage.NO_POSITION);
     }
 
     @Test
-    void damagedBytesAreRefused() {
+    void corruptBytesAreRefused() {
         Random random = new Random(4);
         byte[] whole = Seams.checkpoint(state(random));
         for (int length = 0; length < whole.length; length++) {

@@ -25,9 +25,9 @@ class ReplicaMessageCodecTest {
         IdRangeSet runs = IdRangeSet.of(ID, new MessageId(2, 1));
         EpochEndIndexes ends = new EpochEndIndexes();
         ends.set(1, 9);
-        PublishId origin = new PublishId(2, 3, 4, 5);
-        Message message = new Message("x", "key", new byte[] {0, 1}, new byte[] {7, 8, 9}, false).withOrigin(origin);
-        MessageCopy copy = new MessageCopy(ID, message, origin, false, 0, Long.MAX_VALUE);
+        PublishId publishId = new PublishId(2, 3, 4, 5);
+        Message message = new Message("x", "key", new byte[] {0, 1}, new byte[] {7, 8, 9}, false).withOrigin(publishId);
+        MessageCopy copy = new MessageCopy(ID, message, publishId, false, 0, Long.MAX_VALUE);
         ReplicaRecord.Event event = new ReplicaRecord.Queued(
                 ID, new QueueEvent.Settled(IdRangeSet.range(1, 2, 5), QueueEvent.Reason.ACKED));
         return List.of(

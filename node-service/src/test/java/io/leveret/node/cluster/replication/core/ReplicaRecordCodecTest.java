@@ -30,7 +30,7 @@ class ReplicaRecordCodecTest {
     private static List<ReplicaRecord> records() {
         DedupeTables dedupe = new DedupeTables();
         dedupe.accept(ORIGIN, 1, 9);
-        dedupe.noteResent(ORIGIN, ID);
+        dedupe.recordResent(ORIGIN, ID);
         dedupe.freeze(4);
         EpochEndIndexes ends = new EpochEndIndexes();
         ends.set(1, 9);
@@ -92,7 +92,7 @@ class ReplicaRecordCodecTest {
             assertThat(described > 0).isEqualTo(copy != null);
             if (copy != null) {
                 LiveMessage entry =
-                        ReplicaRecordCodec.entry(ByteBuffer.wrap(Arrays.copyOf(out.toByteArray(), described)));
+                        ReplicaRecordCodec.decodeEntry(ByteBuffer.wrap(Arrays.copyOf(out.toByteArray(), described)));
                 assertThat(entry.id()).isEqualTo(copy.id());
                 assertThat(entry.bodyBytes()).isEqualTo(3);
                 assertThat(entry.isPersistent()).isTrue();
@@ -134,7 +134,7 @@ class ReplicaRecordCodecTest {
             ReplicaRecord record =
                     new ReplicaRecord.Backfilled(new MessageCopy(id, message, null, false, 0, Long.MAX_VALUE));
             int described = ReplicaRecordCodec.writeHead(out, record);
-            LiveMessage entry = ReplicaRecordCodec.entry(ByteBuffer.wrap(out.toByteArray(), 0, described));
+            LiveMessage entry = ReplicaRecordCodec.decodeEntry(ByteBuffer.wrap(out.toByteArray(), 0, described));
             assertThat(entry.bytes()).isEqualTo(bytes < 1024 ? 7 : bytes + 7);
         }
     }

@@ -41,7 +41,7 @@ class ReplicaStateTest {
         }
 
         @Override
-        public void released(LiveMessage entry) {}
+        public void onReleased(LiveMessage entry) {}
 
         @Override
         public void send(int node, ReplicaMessage message) {}
@@ -49,9 +49,9 @@ class ReplicaStateTest {
 
     private ReplicaRecord.Event event(boolean isPersistentOnly) {
         MessageId id = new MessageId(1, ++index);
-        PublishId origin = new PublishId(1, 1, 1 + random.nextInt(2), ++number);
+        PublishId publishId = new PublishId(1, 1, 1 + random.nextInt(2), ++number);
         boolean isPersistent = isPersistentOnly || random.nextBoolean();
-        Message message = new Message("x", "q", new byte[2], new byte[3], isPersistent).withOrigin(origin);
+        Message message = new Message("x", "q", new byte[2], new byte[3], isPersistent).withOrigin(publishId);
         switch (random.nextInt(published.isEmpty() ? 2 : 9)) {
             case 3, 4, 5 -> {
                 MessageId settled = published.get(random.nextInt(published.size()));
@@ -60,10 +60,10 @@ class ReplicaStateTest {
             }
             case 6 -> {
                 return new ReplicaRecord.Merged(
-                        id, new MessageCopy(new MessageId(0, index), message, origin, true, 0, LiveMessage.NEVER));
+                        id, new MessageCopy(new MessageId(0, index), message, publishId, true, 0, LiveMessage.NEVER));
             }
             case 7 -> {
-                return new ReplicaRecord.Resent(id, origin, new MessageId(1, 1));
+                return new ReplicaRecord.Resent(id, publishId, new MessageId(1, 1));
             }
             case 8 -> {
                 return random.nextBoolean()
@@ -74,15 +74,15 @@ class ReplicaStateTest {
             default -> {
                 published.add(id);
                 return new ReplicaRecord.Queued(
-                        id, new QueueEvent.Published(message, origin, number, random.nextInt(4) == 0));
+                        id, new QueueEvent.Published(message, publishId, number, random.nextInt(4) == 0));
             }
         }
     }
 
     private static String content(ReplicaState state) {
         RecordWriter out = new RecordWriter(64);
-        state.dedupe().write(out);
-        return state.queue().live().runs() + " known " + state.known() + " ends " + state.ends() + " dedupe "
+        state.dedupeTables().write(out);
+        return state.queue().live().ids() + " known " + state.knownIds() + " ends " + state.epochEnds() + " dedupe "
                 + HexFormat.of().formatHex(out.toByteArray());
     }
 
@@ -122,12 +122,12 @@ class ReplicaStateTest {
                 MessageId before = state.end();
                 ReplicaRecord.Event event = event(true);
                 state.apply(event);
-                state.journal(event, before, journal);
+                state.writeToJournal(event, before, journal);
                 contents.add(content(state));
                 if (random.nextInt(8) == 0) {
                     MessageId point = new MessageId(1, Math.max(1, state.end().index() - random.nextInt(4)));
                     state.truncate(point, entry -> {});
-                    state.journal(new ReplicaRecord.Truncated(point), state.end(), journal);
+                    state.writeToJournal(new ReplicaRecord.Truncated(point), state.end(), journal);
                     index = point.index() + 100;
                     contents.add(content(state));
                 }
@@ -139,7 +139,7 @@ class ReplicaStateTest {
                 ReplicaRecovery.apply(
                         found, ReplicaRecordCodec.decode(ByteBuffer.wrap(journal.records.get(at))), at + 1);
             }
-            assertThat(found.queue().live().runs().toString())
+            assertThat(found.queue().live().ids().toString())
                     .as("seed %d", seed)
                     .isEqualTo(
                             contents.get(kept).substring(0, contents.get(kept).indexOf(" known")));
@@ -161,7 +161,7 @@ class ReplicaStateTest {
 
     @Test
     void aRestartKeepsOnlyUncommittedEventsInItsTail() {
-        int events = 5 * ReplicaState.COMMITS_PER_RECORD;
+        int events = 5 * ReplicaState.COMMIT_RECORD_INTERVAL;
         ReplicaState state = new ReplicaState(true);
         Journal journal = new Journal();
         ReplicaState found = new ReplicaState(true);
@@ -170,7 +170,7 @@ class ReplicaStateTest {
             MessageId before = state.end();
             ReplicaRecord.Event event = event(true);
             state.apply(event);
-            state.journal(event, before, journal);
+            state.writeToJournal(event, before, journal);
             if (random.nextInt(50) == 0) {
                 long uncommitted = state.end().index() - state.baseEnd().index();
                 MessageId point = new MessageId(1, state.end().index() - random.nextInt((int) uncommitted + 1));
@@ -178,20 +178,20 @@ class ReplicaStateTest {
                     state.commit(point, entry -> {}, committed -> {});
                 } else if (point.index() > 0) {
                     state.truncate(point, entry -> {});
-                    state.journal(new ReplicaRecord.Truncated(point), state.end(), journal);
+                    state.writeToJournal(new ReplicaRecord.Truncated(point), state.end(), journal);
                 }
             }
             while (read < journal.records.size()) {
                 ByteBuffer record = ByteBuffer.wrap(journal.records.get(read++));
                 ReplicaRecovery.apply(found, ReplicaRecordCodec.decode(record), read);
             }
-            assertThat(found.tailEvents())
+            assertThat(found.tailSize())
                     .as("seed %d", seed)
-                    .isBetween(state.tailEvents(), state.tailEvents() + 2 * ReplicaState.COMMITS_PER_RECORD);
+                    .isBetween(state.tailSize(), state.tailSize() + 2 * ReplicaState.COMMIT_RECORD_INTERVAL);
         }
-        assertThat(found.queue().live().runs().toString())
+        assertThat(found.queue().live().ids().toString())
                 .as("seed %d", seed)
-                .isEqualTo(state.queue().live().runs().toString());
+                .isEqualTo(state.queue().live().ids().toString());
     }
 
     @Test
@@ -199,103 +199,103 @@ class ReplicaStateTest {
         ReplicaState state = new ReplicaState(true);
         Journal journal = new Journal();
         for (int at = 1; at <= 3; at++) {
-            PublishId origin = new PublishId(1, 1, 1, at);
-            Message message = new Message("x", "q", new byte[2], new byte[3], at == 2).withOrigin(origin);
-            put(state, journal, new QueueEvent.Published(message, origin, 1, false));
+            PublishId publishId = new PublishId(1, 1, 1, at);
+            Message message = new Message("x", "q", new byte[2], new byte[3], at == 2).withOrigin(publishId);
+            put(state, journal, new QueueEvent.Published(message, publishId, 1, false));
         }
         put(state, journal, new QueueEvent.Settled(IdRangeSet.of(new MessageId(1, 1)), QueueEvent.Reason.ACKED));
 
         ReplicaState found = restarted(journal);
-        assertThat(found.queue().live().runs().toString()).isEqualTo("[1/2]");
-        assertThat(found.known())
+        assertThat(found.queue().live().ids().toString()).isEqualTo("[1/2]");
+        assertThat(found.knownIds())
                 .as("the settled message, the persistent one, and the settle")
                 .isEqualTo(IdRangeSet.of(new MessageId(1, 1), new MessageId(1, 2), new MessageId(1, 4)));
-        assertThat(found.dedupe().held(new PublishId(1, 1, 1, 1)))
+        assertThat(found.dedupeTables().acceptedId(new PublishId(1, 1, 1, 1)))
                 .as("a copy of the settled message is recognised")
                 .isEqualTo(new MessageId(1, 1));
-        assertThat(found.dedupe().held(new PublishId(1, 1, 1, 3))).isNull();
+        assertThat(found.dedupeTables().acceptedId(new PublishId(1, 1, 1, 3))).isNull();
     }
 
     @Test
     void aRestartKnowsASettledTransientMessageThatHadLeftMemory() {
-        PublishId origin = new PublishId(1, 1, 1, 1);
+        PublishId publishId = new PublishId(1, 1, 1, 1);
         MessageId message = new MessageId(1, 1);
         ReplicaState state = new ReplicaState(true);
         Journal journal = new Journal();
-        put(state, journal, new QueueEvent.Published(transientMessage(origin), origin, 1, false));
+        put(state, journal, new QueueEvent.Published(transientMessage(publishId), publishId, 1, false));
         state.queue().live().setPosition(message, 7);
         assertThat(state.queue().live().detach(message)).isTrue();
         put(state, journal, new QueueEvent.Settled(IdRangeSet.of(message), QueueEvent.Reason.ACKED));
 
-        assertThat(restarted(journal).dedupe().held(origin)).isEqualTo(message);
+        assertThat(restarted(journal).dedupeTables().acceptedId(publishId)).isEqualTo(message);
     }
 
-    private static Message transientMessage(PublishId origin) {
-        return new Message("x", "q", new byte[2], new byte[3], false).withOrigin(origin);
+    private static Message transientMessage(PublishId publishId) {
+        return new Message("x", "q", new byte[2], new byte[3], false).withOrigin(publishId);
     }
 
     @Test
     void aRestartKnowsTheLastCopyOfAPublishWhenAnEarlierOneWasUndone() {
-        PublishId origin = new PublishId(1, 1, 1, 1);
+        PublishId publishId = new PublishId(1, 1, 1, 1);
         ReplicaState state = new ReplicaState(true);
         Journal journal = new Journal();
-        put(state, journal, new QueueEvent.Published(transientMessage(origin), origin, 1, false));
+        put(state, journal, new QueueEvent.Published(transientMessage(publishId), publishId, 1, false));
         put(state, journal, new QueueEvent.Settled(IdRangeSet.of(new MessageId(1, 1)), QueueEvent.Reason.ACKED));
         state.truncate(MessageId.ZERO, entry -> {});
-        state.journal(new ReplicaRecord.Truncated(MessageId.ZERO), state.end(), journal);
+        state.writeToJournal(new ReplicaRecord.Truncated(MessageId.ZERO), state.end(), journal);
         MessageId second = new MessageId(2, 1);
-        QueueEvent again = new QueueEvent.Published(transientMessage(origin), origin, 1, true);
+        QueueEvent again = new QueueEvent.Published(transientMessage(publishId), publishId, 1, true);
         state.apply(new ReplicaRecord.Queued(second, again));
         ReplicaRecord.Event settled = new ReplicaRecord.Queued(
                 new MessageId(2, 2), new QueueEvent.Settled(IdRangeSet.of(second), QueueEvent.Reason.ACKED));
         state.apply(settled);
-        state.journal(settled, second, journal);
+        state.writeToJournal(settled, second, journal);
 
         ReplicaState found = restarted(journal);
-        assertThat(found.dedupe().held(origin)).isEqualTo(second);
-        assertThat(found.known().contains(second)).isTrue();
+        assertThat(found.dedupeTables().acceptedId(publishId)).isEqualTo(second);
+        assertThat(found.knownIds().contains(second)).isTrue();
     }
 
     @Test
     void aTransientMessageThatTheLeaderHadDroppedStaysSettledAfterARestart() {
         MessageId message = new MessageId(1, 1);
-        PublishId origin = new PublishId(1, 1, 1, 1);
+        PublishId publishId = new PublishId(1, 1, 1, 1);
         ReplicaState state = new ReplicaState(true);
         Journal journal = new Journal();
-        put(state, journal, new QueueEvent.Published(transientMessage(origin), origin, 1, false));
+        put(state, journal, new QueueEvent.Published(transientMessage(publishId), publishId, 1, false));
         MirrorCore mirror = new MirrorCore(1, 1, 1, 0, state, journal);
-        mirror.placement(new ReplicaSet(1, 2, 2, 2, true, 2, List.of(), Map.of()));
-        mirror.connected(2);
-        ReplicaMessage.SessionId session = new ReplicaMessage.SessionId(1, 1, mirror.hello());
+        mirror.updatePlacement(new ReplicaSet(1, 2, 2, 2, true, 2, List.of(), Map.of()));
+        mirror.onConnected(2);
+        ReplicaMessage.SessionId session = new ReplicaMessage.SessionId(1, 1, mirror.lastHelloNumber());
         MessageId end = new MessageId(2, 1);
         EpochEndIndexes ends = new EpochEndIndexes();
         ends.set(2, 1);
-        mirror.received(
+        mirror.onMessage(
                 2, new ReplicaMessage.CutBegin(2, session, end, end, ends, new DedupeTables(), new IdRangeSet()));
-        mirror.received(
+        mirror.onMessage(
                 2,
                 new ReplicaMessage.Compared(
                         2, session, 1, MessageId.ZERO, end, new IdRangeSet(), IdRangeSet.of(message, end)));
-        mirror.received(2, new ReplicaMessage.Drop(2, session, 2, IdRangeSet.of(message)));
+        mirror.onMessage(2, new ReplicaMessage.Drop(2, session, 2, IdRangeSet.of(message)));
 
-        assertThat(state.known().contains(message)).isTrue();
-        assertThat(restarted(journal).known().contains(message)).isTrue();
+        assertThat(state.knownIds().contains(message)).isTrue();
+        assertThat(restarted(journal).knownIds().contains(message)).isTrue();
     }
 
     @Test
     void aCutReplicaNeedNotHearOfTheCommitOfWhatWasBefore() {
         ReplicaState leader = new ReplicaState(true);
         Journal journal = new Journal();
-        PublishId origin = new PublishId(1, 1, 1, 1);
-        put(leader, journal, new QueueEvent.Published(transientMessage(origin), origin, 1, false));
-        leader.apply(new ReplicaRecord.ChannelClosed(new MessageId(1, 2), ChannelKey.of(origin), false));
+        PublishId publishId = new PublishId(1, 1, 1, 1);
+        put(leader, journal, new QueueEvent.Published(transientMessage(publishId), publishId, 1, false));
+        leader.apply(new ReplicaRecord.ChannelClosed(new MessageId(1, 2), ChannelKey.of(publishId), false));
 
-        assertThat(leader.dedupe().channelCount())
+        assertThat(leader.dedupeTables().channelCount())
                 .as("the end is not committed")
                 .isOne();
-        assertThat(leader.dedupeForCut().channelCount()).isZero();
+        assertThat(leader.dedupeTablesForCut().channelCount()).isZero();
         leader.commit(leader.end(), entry -> {}, event -> {});
-        assertThat(leader.dedupe().channelCount()).isZero();
+        assertThat(leader.dedupeTables().channelCount()).isZero();
     }
 
     private static ReplicaState restarted(Journal journal) {
@@ -311,7 +311,7 @@ class ReplicaStateTest {
         MessageId before = state.end();
         ReplicaRecord.Event record = new ReplicaRecord.Queued(new MessageId(1, before.index() + 1), event);
         state.apply(record);
-        state.journal(record, before, journal);
+        state.writeToJournal(record, before, journal);
     }
 
     @Test
@@ -321,11 +321,11 @@ class ReplicaStateTest {
                 new MessageId(3, 9),
                 new QueueEvent.Purged(IdRangeSet.range(3, 1, 4)),
                 IdRangeSet.of(new MessageId(3, 5))));
-        assertThat(mirror.known().contains(new MessageId(2, 70)))
+        assertThat(mirror.knownIds().contains(new MessageId(2, 70)))
                 .as("an id of an epoch that this replica has not seen")
                 .isTrue();
-        assertThat(mirror.known().contains(new MessageId(3, 2))).isTrue();
-        assertThat(mirror.known().contains(new MessageId(3, 5)))
+        assertThat(mirror.knownIds().contains(new MessageId(3, 2))).isTrue();
+        assertThat(mirror.knownIds().contains(new MessageId(3, 5)))
                 .as("a message that is still to be backfilled")
                 .isFalse();
     }

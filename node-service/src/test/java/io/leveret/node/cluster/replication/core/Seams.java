@@ -24,13 +24,13 @@ public final class Seams {
      * @param missing the name of a {@link ProtocolRule}; null leaves all on
      */
     public Seams(@Nullable String missing) {
-        rules = missing == null ? ProtocolRules.ALL : ProtocolRules.allBut(ProtocolRule.valueOf(missing));
+        rules = missing == null ? ProtocolRules.ALL : ProtocolRules.allExcept(ProtocolRule.valueOf(missing));
     }
 
     /** Turns off several rules at once, because some are a second barrier for each other. */
     public Seams(List<String> missing) {
         ProtocolRule[] all = missing.stream().map(ProtocolRule::valueOf).toArray(ProtocolRule[]::new);
-        rules = all.length == 0 ? ProtocolRules.ALL : ProtocolRules.allBut(all[0], all);
+        rules = all.length == 0 ? ProtocolRules.ALL : ProtocolRules.allExcept(all[0], all);
     }
 
     /** Whether no rule is turned off. */
@@ -56,7 +56,7 @@ public final class Seams {
     }
 
     public MirrorCore mirror(int self, ReplicaMessage.SessionId last, ReplicaState state, ReplicaOutput output) {
-        return new MirrorCore(self, last.boot(), last.generation(), last.hello(), state, output, rules);
+        return new MirrorCore(self, last.boot(), last.generation(), last.helloNumber(), state, output, rules);
     }
 
     public OriginCore origin(ChannelKey channel, long deadlineNanos, OriginOutput output) {
@@ -69,15 +69,15 @@ public final class Seams {
 
     /** The number of dead letters of a source that a target remembers. */
     public static int deadLettersKnown(ReplicaState state, long source) {
-        return state.dedupe().deadLetterCount(source);
+        return state.dedupeTables().deadLetterCount(source);
     }
 
     public static boolean has(ReplicaState state, MessageId event) {
-        return state.ends().has(event);
+        return state.epochEnds().contains(event);
     }
 
     public static boolean knows(ReplicaState state, MessageId message) {
-        return state.known().contains(message);
+        return state.knownIds().contains(message);
     }
 
     public static IdRangeSet transientDuplicates(ReplicaState state) {
@@ -90,7 +90,7 @@ public final class Seams {
 
     /** The ids that are live or settled. */
     public static IdRangeSet known(ReplicaState state) {
-        return state.known().copy();
+        return state.knownIds().copy();
     }
 
     /** The checkpoint that the journal stores when it removes old records. */
@@ -118,10 +118,10 @@ public final class Seams {
         if (checkpoint != null) {
             ReplicaCheckpoint.Restored restored = new ReplicaCheckpoint.Restored(new RecordReader(checkpoint));
             for (int at = 0; at < covered; at++) {
-                boolean isDamaged = records.get(at).length == 0;
-                MessageCopy copy = isDamaged ? null : ReplicaRecordCodec.copyOf(decode(records.get(at)));
+                boolean isCorrupt = records.get(at).length == 0;
+                MessageCopy copy = isCorrupt ? null : ReplicaRecordCodec.copyOf(decode(records.get(at)));
                 if (copy != null) {
-                    restored.stored(copy.id(), at + 1);
+                    restored.supplyPosition(copy.id(), at + 1);
                 }
             }
             state = restored.state();
@@ -152,26 +152,26 @@ public final class Seams {
         ReplicaState replayed = replay(checkpoint, covered, records);
         replayed.commit(now.baseEnd(), entry -> {}, event -> {});
         MessageId last = new MessageId(Long.MAX_VALUE, Long.MAX_VALUE);
-        IdRangeSet forgotten = now.forgottenByRestart(MessageId.ZERO, last);
+        IdRangeSet forgotten = now.idsLostOnRestart(MessageId.ZERO, last);
         IdRangeSet live = now.liveIds(MessageId.ZERO, last).minus(forgotten);
         if (!live.equals(replayed.liveIds(MessageId.ZERO, last))) {
             return "live is " + live + ", by the journal " + replayed.liveIds(MessageId.ZERO, last);
         }
-        IdRangeSet known = now.known().minus(forgotten);
+        IdRangeSet known = now.knownIds().minus(forgotten);
         for (IdRangeSet each :
-                List.of(known.minus(replayed.known()), replayed.known().minus(known))) {
+                List.of(known.minus(replayed.knownIds()), replayed.knownIds().minus(known))) {
             IdRangeSet messages = only(each, isLasting);
             if (!messages.isEmpty()) {
-                return "known is " + known + ", by the journal " + replayed.known() + ": differs in " + messages;
+                return "known is " + known + ", by the journal " + replayed.knownIds() + ": differs in " + messages;
             }
         }
         String[] lost = new String[1];
-        now.dedupe()
-                .forEachOpen(key -> now.dedupe().channel(key).forEach((number, id) -> {
+        now.dedupeTables()
+                .forEachOpenChannel(key -> now.dedupeTables().channel(key).forEach((number, id) -> {
                     PublishId publish = new PublishId(key.node(), key.boot(), key.channel(), number);
                     boolean isNeeded = known.contains(id) && isLasting.test(id) && !isAnswered.test(publish);
-                    MessageId found = replayed.dedupe().held(publish);
-                    if (isNeeded && (found == null || !replayed.known().contains(found))) {
+                    MessageId found = replayed.dedupeTables().acceptedId(publish);
+                    if (isNeeded && (found == null || !replayed.knownIds().contains(found))) {
                         lost[0] =
                                 publish + " is " + id + ", and by the journal a copy of it is not recognised: " + found;
                     }
@@ -208,7 +208,7 @@ public final class Seams {
 
     /** Whether these records lead to exactly the ids that the replica knows, also those that a purge covers. */
     public boolean knowsTheSame(ReplicaState found, List<byte[]> records) {
-        return recover(null, 0, records).known().equals(found.known());
+        return recover(null, 0, records).knownIds().equals(found.knownIds());
     }
 
     /** The messages with all that is the same on every replica. */
@@ -233,9 +233,9 @@ public final class Seams {
      * @param isAnswered whether a publish never comes again. Replicas forget it at different times
      */
     public static String account(ReplicaState state, Predicate<PublishId> isAnswered) {
-        DedupeTables dedupe = state.dedupe();
+        DedupeTables dedupe = state.dedupeTables();
         Map<String, String> channels = new TreeMap<>();
-        dedupe.forEachOpen(key -> {
+        dedupe.forEachOpenChannel(key -> {
             StringBuilder entries = new StringBuilder();
             dedupe.channel(key).forEach((number, id) -> {
                 if (!isAnswered.test(new PublishId(key.node(), key.boot(), key.channel(), number))) {
@@ -244,17 +244,17 @@ public final class Seams {
             });
             // A merged message opens its channel again where the channel's end was committed sooner. That decides
             // nothing.
-            if (dedupe.channel(key).highest > 0 || !entries.isEmpty()) {
-                channels.put(key.toString(), dedupe.channel(key).highest + entries.toString());
+            if (dedupe.channel(key).highestNumber > 0 || !entries.isEmpty()) {
+                channels.put(key.toString(), dedupe.channel(key).highestNumber + entries.toString());
             }
         });
-        return "known " + state.known() + " frozen " + dedupe.frozenEpoch() + " copies " + dedupe.copies() + " "
-                + channels;
+        return "known " + state.knownIds() + " frozen " + dedupe.frozenEpoch() + " copies " + dedupe.duplicateIds()
+                + " " + channels;
     }
 
     private static IdRangeSet only(IdRangeSet ids, Predicate<MessageId> isWanted) {
         IdRangeSet wanted = new IdRangeSet();
-        ids.forEachRun((fromEpoch, fromIndex, toEpoch, toIndex) -> {
+        ids.forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> {
             for (long at = Math.max(1, fromIndex); fromEpoch == toEpoch && at <= toIndex; at++) {
                 MessageId id = new MessageId(fromEpoch, at);
                 if (isWanted.test(id)) {
@@ -287,7 +287,7 @@ public final class Seams {
 
     public static String describe(ReplicaState state) {
         return "end " + state.end() + " base " + state.baseEnd() + " live "
-                + state.queue().live().runs() + " known " + state.known() + " ends " + state.ends() + " tail "
+                + state.queue().live().ids() + " known " + state.knownIds() + " ends " + state.epochEnds() + " tail "
                 + state.tailIds() + " durable " + state.durableEnd();
     }
 }

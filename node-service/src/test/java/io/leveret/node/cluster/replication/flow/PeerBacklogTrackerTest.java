@@ -11,12 +11,12 @@ class PeerBacklogTrackerTest {
 
     @Test
     void aLargeMessageKeepsItsNodeBusyOnce() {
-        bytes.sent(3, 10_000_000, 10_000_000);
+        bytes.onSent(3, 10_000_000, 10_000_000);
         millis = 350;
         assertThat(bytes.isBusy(3)).isTrue();
         assertThat(bytes.isBusy(2)).isFalse();
         millis = 400;
-        bytes.sent(3, 1_000, 10_001_000);
+        bytes.onSent(3, 1_000, 10_001_000);
         assertThat(bytes.isBusy(3)).isFalse();
     }
 }

@@ -19,37 +19,41 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that answer one {@link QueueCopyRequest.Checksum}. The leader chooses them, and another thread computes the checksums.
- * Pure. Bound: {@link #MESSAGES_MAX} messages and {@link MessageFragment#BYTES_MAX}, or one larger message.
+ * Pure. Bound: {@link #MAX_MESSAGES} messages and {@link MessageFragment#MAX_BYTES}, or one larger message.
  *
  * @param to see {@link QueueCopyResponse.Checksums}, also for {@code last}
  */
-public record ChecksumPage(List<LiveMessage> wanted, MessageId to, MessageId last) {
-    public static final int MESSAGES_MAX = 1024;
+public record ChecksumPage(List<LiveMessage> messages, MessageId to, MessageId last) {
+    public static final int MAX_MESSAGES = 1024;
 
     /** The oldest committed messages among the ids. Null while a new leader does not know what is committed. */
-    public static @Nullable ChecksumPage choose(LeaderCore core, IdRangeSet ids) {
+    public static @Nullable ChecksumPage select(LeaderCore core, IdRangeSet ids) {
         MessageId committed = core.committed();
         if (committed.epoch() != core.epoch() && !committed.equals(core.state().end())) {
             return null;
         }
         LiveMessages live = core.state().queue().live();
-        IdRangeSet asked = ids.within(MessageId.ZERO, committed);
-        List<LiveMessage> wanted = BackfillSelector.next(live, asked, MESSAGES_MAX, MessageFragment.BYTES_MAX);
-        MessageId end = wanted.isEmpty() ? null : wanted.get(wanted.size() - 1).id();
+        IdRangeSet committedIds = ids.within(MessageId.ZERO, committed);
+        List<LiveMessage> messages =
+                BackfillSelector.selectBatch(live, committedIds, MAX_MESSAGES, MessageFragment.MAX_BYTES);
+        MessageId lastSelected =
+                messages.isEmpty() ? null : messages.get(messages.size() - 1).id();
         return new ChecksumPage(
-                wanted,
-                end == null || BackfillSelector.first(live, asked, end) == null ? MessageId.LAST : end,
+                messages,
+                lastSelected == null || BackfillSelector.firstAfter(live, committedIds, lastSelected) == null
+                        ? MessageId.LAST
+                        : lastSelected,
                 live.count() == 0 ? MessageId.ZERO : live.newest(1).get(0).id().min(committed));
     }
 
     /** Whether the read has left out no message but those that have left the queue meanwhile. */
-    public boolean isRead(List<MessageCopy> read, LiveMessages live) {
-        Set<MessageId> ids = read.stream().map(MessageCopy::id).collect(Collectors.toSet());
-        return wanted.stream().allMatch(each -> ids.contains(each.id()) || !live.contains(each.id()));
+    public boolean isFullyRead(List<MessageCopy> copies, LiveMessages live) {
+        Set<MessageId> ids = copies.stream().map(MessageCopy::id).collect(Collectors.toSet());
+        return messages.stream().allMatch(message -> ids.contains(message.id()) || !live.contains(message.id()));
     }
 
     /** It reads every byte, so it must not run on an event loop. */
-    public QueueCopyResponse.Checksums answer(long incarnation, List<MessageCopy> read) {
+    public QueueCopyResponse.Checksums toResponse(long incarnation, List<MessageCopy> copies) {
         MessageDigest digest;
         try {
             digest = MessageDigest.getInstance("SHA-256");
@@ -60,22 +64,22 @@ public record ChecksumPage(List<LiveMessage> wanted, MessageId to, MessageId las
                 incarnation,
                 to,
                 last,
-                read.stream()
-                        .map(each -> new QueueCopyResponse.MessageChecksum(each.id(), checksum(each, digest)))
+                copies.stream()
+                        .map(copy -> new QueueCopyResponse.MessageChecksum(copy.id(), checksum(copy, digest)))
                         .toList());
     }
 
     /** It leaves out what rightly differs between the clusters: the origin, and the flag redelivered. */
     private static long checksum(MessageCopy copy, MessageDigest digest) {
         Message message = copy.message();
-        RecordWriter head = new RecordWriter();
-        head.putText(message.exchange());
-        head.putText(message.routingKey());
-        head.putFlag(message.isPersistent());
-        head.putByte(copy.priority());
-        head.putFixedLong(copy.expiresAtMillis());
-        head.putVar(message.header().length);
-        digest.update(head.view());
+        RecordWriter header = new RecordWriter();
+        header.putText(message.exchange());
+        header.putText(message.routingKey());
+        header.putFlag(message.isPersistent());
+        header.putByte(copy.priority());
+        header.putFixedLong(copy.expiresAtMillis());
+        header.putVarint(message.header().length);
+        digest.update(header.view());
         digest.update(message.header());
         return ByteBuffer.wrap(digest.digest(message.body())).getLong();
     }

@@ -10,22 +10,22 @@ import java.util.Arrays;
  * @param bodyBytes the length of the whole body
  */
 public record MessageFragment(MessageCopy copy, int offset, int bodyBytes) {
-    static final int BYTES_MAX = 2 << 20;
+    static final int MAX_BYTES = 2 << 20;
 
     /** The part from an offset on. It has no origin, because node numbers mean nothing in another cluster. */
-    static MessageFragment of(MessageCopy whole, int offset) {
-        byte[] body = whole.message().body();
-        byte[] part = body.length <= BYTES_MAX
+    static MessageFragment of(MessageCopy message, int offset) {
+        byte[] body = message.message().body();
+        byte[] slice = body.length <= MAX_BYTES
                 ? body
-                : Arrays.copyOfRange(body, offset, Math.min(body.length, offset + BYTES_MAX));
-        return new MessageFragment(whole.withBody(part), offset, body.length);
+                : Arrays.copyOfRange(body, offset, Math.min(body.length, offset + MAX_BYTES));
+        return new MessageFragment(message.withBody(slice), offset, body.length);
     }
 
-    int end() {
+    int endOffset() {
         return offset + copy.message().body().length;
     }
 
     boolean isLast() {
-        return end() == bodyBytes;
+        return endOffset() == bodyBytes;
     }
 }

@@ -23,21 +23,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the calls of replication links at one leader, which has a {@link QueueCopySource} for each passive copy, or a {@link
- * QueueCopySink} if it is the copy. Pure; owned by the queue's executor. Bounds: {@link #FEEDS_MAX} feeds, and one call of each
+ * QueueCopySink} if it is the copy. Pure; owned by the queue's executor. Bounds: {@link #MAX_SOURCES} feeds, and one call of each
  * session.
  */
 public final class QueueCopyHandler {
-    private static final int FEEDS_MAX = 4;
-    private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
-    private static final int PAGE_MESSAGES = 1024;
+    private static final int MAX_SOURCES = 4;
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final int MAX_PAGE_MESSAGES = 1024;
 
     /** Reads messages, in this call or later. The result lacks those that cannot be read. */
     @FunctionalInterface
     public interface MessageReader {
-        void read(List<LiveMessage> wanted, Consumer<List<MessageCopy>> then);
+        void read(List<LiveMessage> messages, Consumer<List<MessageCopy>> callback);
     }
 
-    private record PendingPut(MessageId point, Consumer<QueueCopyResponse> then) {}
+    private record PendingPut(MessageId lastEvent, Consumer<QueueCopyResponse> callback) {}
 
     private final LeaderCore core;
     private final LeaderLog log;
@@ -46,11 +46,11 @@ public final class QueueCopyHandler {
     private final Supplier<QueueMode> mode;
 
     /** By session, the least recently used first. */
-    private final Map<Long, QueueCopySource> feeds = new LinkedHashMap<>(2, 1, true);
+    private final Map<Long, QueueCopySource> sources = new LinkedHashMap<>(2, 1, true);
 
-    private final ArrayDeque<PendingPut> unstored = new ArrayDeque<>(0);
-    private @Nullable QueueCopySink intake;
-    private boolean isEnded;
+    private final ArrayDeque<PendingPut> pendingPuts = new ArrayDeque<>(0);
+    private @Nullable QueueCopySink sink;
+    private boolean isClosed;
 
     public QueueCopyHandler(LeaderCore core, QueueLeader queue, MessageReader reader, Supplier<QueueMode> mode) {
         this.core = core;
@@ -58,159 +58,161 @@ public final class QueueCopyHandler {
         this.queue = queue;
         this.reader = reader;
         this.mode = mode;
-        log.watch(this::applied);
+        log.setEventListener(this::onEventApplied);
     }
 
-    private void applied(TailEvent event) {
-        for (QueueCopySource each : feeds.values()) {
-            each.applied(event);
+    private void onEventApplied(TailEvent event) {
+        for (QueueCopySource source : sources.values()) {
+            source.onEventApplied(event);
         }
-        if (intake != null) {
-            intake.applied(event);
+        if (sink != null) {
+            sink.onEventApplied(event);
         }
     }
 
     /**
      * @param budget the bytes that all queues of the node may still send for this request
-     * @param then gets the answer once, in this call or later
+     * @param callback gets the answer once, in this call or later
      */
-    public void call(QueueCopyRequest call, AtomicLong budget, long nowNanos, Consumer<QueueCopyResponse> then) {
-        if (!isSettledIn()) {
-            then.accept(new QueueCopyResponse.Refused("its leader is changing, or has no majority"));
-        } else if (call instanceof QueueCopyRequest.Survey survey) {
-            then.accept(survey(survey, nowNanos));
-        } else if (call instanceof QueueCopyRequest.Compare compare) {
-            then.accept(compare(compare, nowNanos));
-        } else if (call instanceof QueueCopyRequest.Pull pull) {
-            pull(feed(pull.session(), nowNanos), budget, then);
-        } else if (call instanceof QueueCopyRequest.Put put) {
-            put(put, nowNanos, then);
+    public void handle(
+            QueueCopyRequest request, AtomicLong budget, long nowNanos, Consumer<QueueCopyResponse> callback) {
+        if (!isLeaderReady()) {
+            callback.accept(new QueueCopyResponse.Refused("its leader is changing, or has no majority"));
+        } else if (request instanceof QueueCopyRequest.Survey survey) {
+            callback.accept(handleSurvey(survey, nowNanos));
+        } else if (request instanceof QueueCopyRequest.Compare compare) {
+            callback.accept(handleCompare(compare, nowNanos));
+        } else if (request instanceof QueueCopyRequest.Pull pull) {
+            handlePull(findSource(pull.session(), nowNanos), budget, callback);
+        } else if (request instanceof QueueCopyRequest.Put put) {
+            handlePut(put, nowNanos, callback);
         } else {
-            read((QueueCopyRequest.Read) call, then);
+            handleRead((QueueCopyRequest.Read) request, callback);
         }
     }
 
     /** Whether everything that this leader has inherited is committed, and no handover has begun. */
-    private boolean isSettledIn() {
+    private boolean isLeaderReady() {
         MessageId committed = log.committed();
         return log.placement().isOpened()
-                && !core.isRefusing()
+                && !core.isRefusingPublishes()
                 && (committed.epoch() == log.epoch()
                         || committed.equals(log.state().end()));
     }
 
-    private QueueCopyResponse compare(QueueCopyRequest.Compare compare, long nowNanos) {
-        if (compare.held().from().equals(MessageId.ZERO)) {
-            feeds.put(compare.session(), new QueueCopySource(log));
-            if (feeds.size() > FEEDS_MAX) {
-                feeds.remove(feeds.keySet().iterator().next());
+    private QueueCopyResponse handleCompare(QueueCopyRequest.Compare compare, long nowNanos) {
+        if (compare.liveIds().from().equals(MessageId.ZERO)) {
+            sources.put(compare.session(), new QueueCopySource(log));
+            if (sources.size() > MAX_SOURCES) {
+                sources.remove(sources.keySet().iterator().next());
             }
         }
-        QueueCopySource feed = feed(compare.session(), nowNanos);
-        return feed == null ? new QueueCopyResponse.SessionEnded() : feed.compare(compare.held());
+        QueueCopySource source = findSource(compare.session(), nowNanos);
+        return source == null ? new QueueCopyResponse.SessionEnded() : source.compare(compare.liveIds());
     }
 
-    private @Nullable QueueCopySource feed(long session, long nowNanos) {
-        QueueCopySource feed = feeds.get(session);
-        if (feed == null || feed.isOver()) {
-            feeds.remove(session);
+    private @Nullable QueueCopySource findSource(long session, long nowNanos) {
+        QueueCopySource source = sources.get(session);
+        if (source == null || source.isInvalid()) {
+            sources.remove(session);
             return null;
         }
-        feed.usedAtNanos = nowNanos;
-        return feed;
+        source.lastUsedNanos = nowNanos;
+        return source;
     }
 
-    private void pull(@Nullable QueueCopySource feed, AtomicLong budget, Consumer<QueueCopyResponse> then) {
-        if (feed == null) {
-            then.accept(new QueueCopyResponse.SessionEnded());
+    private void handlePull(@Nullable QueueCopySource source, AtomicLong budget, Consumer<QueueCopyResponse> callback) {
+        if (source == null) {
+            callback.accept(new QueueCopyResponse.SessionEnded());
             return;
         }
-        Consumer<List<MessageCopy>> answer = copies -> {
+        Consumer<List<MessageCopy>> respond = copies -> {
             // A switchover must not leave the messages of an abandoned replica behind.
-            boolean isStill = core.isQuiet()
+            boolean isQuiescent = core.isQuiescent()
                     && !queue.hasDeadLettersAtRisk()
-                    && (mode.get() != QueueMode.PAUSED || log.unmerged().isEmpty());
-            then.accept(
-                    isEnded || feed.isOver()
+                    && (mode.get() != QueueMode.PAUSED || log.unmergedReplicas().isEmpty());
+            callback.accept(
+                    isClosed || source.isInvalid()
                             ? new QueueCopyResponse.SessionEnded()
-                            : feed.batch(copies, isStill ? mode.get() : QueueMode.SERVING));
+                            : source.buildBatch(copies, isQuiescent ? mode.get() : QueueMode.SERVING));
         };
-        List<LiveMessage> wanted = feed.choose(budget);
-        if (wanted.isEmpty()) {
-            answer.accept(List.of());
+        List<LiveMessage> messages = source.selectMessages(budget);
+        if (messages.isEmpty()) {
+            respond.accept(List.of());
         } else {
-            reader.read(wanted, answer);
+            reader.read(messages, respond);
         }
     }
 
-    private QueueCopyResponse survey(QueueCopyRequest.Survey survey, long nowNanos) {
+    private QueueCopyResponse handleSurvey(QueueCopyRequest.Survey survey, long nowNanos) {
         if (survey.from().equals(MessageId.ZERO) && mode.get() == QueueMode.PASSIVE) {
-            intake = new QueueCopySink(survey.session(), log, queue);
-            intake.usedAtNanos = nowNanos;
+            sink = new QueueCopySink(survey.session(), log, queue);
+            sink.lastUsedNanos = nowNanos;
         }
         IdRangeSet live = log.state().liveIds(survey.from(), MessageId.LAST);
-        IdRangeSet shown = live.part(0, ReplicaDiff.RUNS_MAX);
+        IdRangeSet pageIds = live.slice(0, ReplicaDiff.MAX_ID_RANGES);
         return new QueueCopyResponse.LiveIds(
                 survey.from(),
-                shown.isEmpty() ? survey.from() : shown.last(),
-                shown,
-                shown.runCount() == live.runCount(),
+                pageIds.isEmpty() ? survey.from() : pageIds.last(),
+                pageIds,
+                pageIds.rangeCount() == live.rangeCount(),
                 mode.get());
     }
 
-    private void put(QueueCopyRequest.Put put, long nowNanos, Consumer<QueueCopyResponse> then) {
-        QueueCopySink open = intake;
+    private void handlePut(QueueCopyRequest.Put put, long nowNanos, Consumer<QueueCopyResponse> callback) {
+        QueueCopySink currentSink = sink;
         if (mode.get() != QueueMode.PASSIVE) {
-            then.accept(new QueueCopyResponse.Refused("it is not passive"));
-        } else if (open == null || open.session != put.session() || open.isOver()) {
-            then.accept(new QueueCopyResponse.SessionEnded());
-        } else if (!open.fits(put)) {
-            then.accept(new QueueCopyResponse.Refused("its epoch is still behind that of the active queue"));
+            callback.accept(new QueueCopyResponse.Refused("it is not passive"));
+        } else if (currentSink == null || currentSink.session != put.session() || currentSink.isInvalid()) {
+            callback.accept(new QueueCopyResponse.SessionEnded());
+        } else if (!currentSink.hasOnlyEarlierEpochs(put)) {
+            callback.accept(new QueueCopyResponse.Refused("its epoch is still behind that of the active queue"));
         } else {
-            open.usedAtNanos = nowNanos;
-            open.put(put);
-            if (open.isOver()) {
-                then.accept(new QueueCopyResponse.SessionEnded());
+            currentSink.lastUsedNanos = nowNanos;
+            currentSink.apply(put);
+            if (currentSink.isInvalid()) {
+                callback.accept(new QueueCopyResponse.SessionEnded());
             } else {
-                unstored.add(new PendingPut(log.state().end(), then));
+                pendingPuts.add(new PendingPut(log.state().end(), callback));
                 endOfBatch();
             }
         }
     }
 
-    private void read(QueueCopyRequest.Read read, Consumer<QueueCopyResponse> then) {
+    private void handleRead(QueueCopyRequest.Read read, Consumer<QueueCopyResponse> callback) {
         LiveMessages live = log.state().queue().live();
-        List<LiveMessage> wanted = BackfillSelector.next(live, read.ids(), PAGE_MESSAGES, MessageFragment.BYTES_MAX);
-        MessageId to = wanted.isEmpty()
+        List<LiveMessage> messages =
+                BackfillSelector.selectBatch(live, read.ids(), MAX_PAGE_MESSAGES, MessageFragment.MAX_BYTES);
+        MessageId to = messages.isEmpty()
                 ? MessageId.LAST
-                : wanted.get(wanted.size() - 1).id();
+                : messages.get(messages.size() - 1).id();
         reader.read(
-                wanted,
-                copies -> then.accept(
-                        copies.size() == wanted.size()
+                messages,
+                copies -> callback.accept(
+                        copies.size() == messages.size()
                                 ? new QueueCopyResponse.Page(copies, to)
                                 : new QueueCopyResponse.Refused("a message cannot be read from disk")));
     }
 
     /** Answers the puts that are on all needed disks. */
     public void endOfBatch() {
-        while (!unstored.isEmpty() && unstored.element().point.compareTo(log.durable()) <= 0) {
-            unstored.remove().then.accept(new QueueCopyResponse.Stored());
+        while (!pendingPuts.isEmpty() && pendingPuts.element().lastEvent.compareTo(log.durable()) <= 0) {
+            pendingPuts.remove().callback.accept(new QueueCopyResponse.Stored());
         }
     }
 
     /** Forgets the sessions of links that have gone. */
     public void tick(long nowNanos) {
-        feeds.values().removeIf(each -> each.isOver() || nowNanos - each.usedAtNanos > IDLE_NANOS_MAX);
-        if (intake != null && nowNanos - intake.usedAtNanos > IDLE_NANOS_MAX) {
-            intake = null;
+        sources.values().removeIf(source -> source.isInvalid() || nowNanos - source.lastUsedNanos > IDLE_TIMEOUT_NANOS);
+        if (sink != null && nowNanos - sink.lastUsedNanos > IDLE_TIMEOUT_NANOS) {
+            sink = null;
         }
     }
 
     /** The leadership is over. */
-    public void end() {
-        isEnded = true;
-        unstored.forEach(each -> each.then.accept(new QueueCopyResponse.SessionEnded()));
-        unstored.clear();
+    public void close() {
+        isClosed = true;
+        pendingPuts.forEach(put -> put.callback.accept(new QueueCopyResponse.SessionEnded()));
+        pendingPuts.clear();
     }
 }

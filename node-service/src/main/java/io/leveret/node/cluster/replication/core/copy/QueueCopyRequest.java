@@ -13,7 +13,7 @@ public sealed interface QueueCopyRequest {
     record Survey(long session, MessageId from) implements QueueCopyRequest {}
 
     /** Shows the active leader what the passive one holds. */
-    record Compare(long session, QueueCopyResponse.LiveIds held) implements QueueCopyRequest {}
+    record Compare(long session, QueueCopyResponse.LiveIds liveIds) implements QueueCopyRequest {}
 
     /** Asks the active leader for the messages that the copy lacks, and for those that have left since the last pull. */
     record Pull(long session) implements QueueCopyRequest {}
@@ -23,7 +23,7 @@ public sealed interface QueueCopyRequest {
      *
      * @param known ids that the active leader knows, so that the way back can tell settled messages from unknown ones
      */
-    record Put(long session, List<MessageFragment> parts, IdRangeSet known, IdRangeSet removed)
+    record Put(long session, List<MessageFragment> fragments, IdRangeSet known, IdRangeSet removed)
             implements QueueCopyRequest {}
 
     /** Reads the oldest of these messages at the passive leader, to set them aside. */
@@ -36,8 +36,8 @@ public sealed interface QueueCopyRequest {
     record GetConsumerStatus() implements QueueCopyRequest {}
 
     /** Tells the passive leader of an auto-delete queue what the active one has answered to {@link GetConsumerStatus}. */
-    record SetConsumerStatus(boolean isConsumed) implements QueueCopyRequest {}
+    record SetConsumerStatus(boolean isInUse) implements QueueCopyRequest {}
 
     /** A call for the queue of this name in the link's vhost. */
-    record Addressed(String queue, QueueCopyRequest call) {}
+    record Addressed(String queue, QueueCopyRequest request) {}
 }

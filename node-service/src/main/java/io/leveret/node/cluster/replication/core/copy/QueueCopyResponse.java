@@ -33,25 +33,25 @@ public sealed interface QueueCopyResponse {
     /**
      * The next changes.
      *
-     * @param sentTo every live message up to this id was sent
+     * @param sentUpTo every live message up to this id was sent
      * @param committed the last committed event when the pull arrived
      */
     record Batch(
-            List<MessageFragment> parts,
+            List<MessageFragment> fragments,
             IdRangeSet known,
             IdRangeSet removed,
-            MessageId sentTo,
+            MessageId sentUpTo,
             MessageId committed,
-            QueueStatus counts)
+            QueueStatus status)
             implements QueueCopyResponse {}
 
     /**
      * The active queue after a batch.
      *
-     * @param waiting the messages that were not sent yet
-     * @param stillIn the mode of the queue if nothing is in flight; otherwise {@link QueueMode#SERVING}
+     * @param unsent the messages that were not sent yet
+     * @param quiescentMode the mode of the queue if nothing is in flight; otherwise {@link QueueMode#SERVING}
      */
-    record QueueStatus(long messages, long waiting, QueueMode stillIn) {}
+    record QueueStatus(long messages, long unsent, QueueMode quiescentMode) {}
 
     /**
      * The checksums of messages, in the order of their ids.
@@ -60,7 +60,7 @@ public sealed interface QueueCopyResponse {
      * @param to the page has all asked messages up to here; {@link MessageId#LAST} if no more follow
      * @param last no committed message of the queue is later
      */
-    record Checksums(long incarnation, MessageId to, MessageId last, List<MessageChecksum> sums)
+    record Checksums(long incarnation, MessageId to, MessageId last, List<MessageChecksum> checksums)
             implements QueueCopyResponse {
         public static final Checksums NO_QUEUE = new Checksums(0, MessageId.LAST, MessageId.ZERO, List.of());
     }
@@ -69,7 +69,7 @@ public sealed interface QueueCopyResponse {
     record MessageChecksum(MessageId id, long checksum) {}
 
     /** The answer to {@link QueueCopyRequest.GetConsumerStatus} and {@link QueueCopyRequest.SetConsumerStatus}. */
-    record ConsumerStatus(boolean isConsumed) implements QueueCopyResponse {}
+    record ConsumerStatus(boolean isInUse) implements QueueCopyResponse {}
 
     /** A put is on all needed disks. */
     record Stored() implements QueueCopyResponse {}

@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueCopySink {
     final long session;
-    long usedAtNanos;
+    long lastUsedNanos;
 
     private final LeaderLog log;
     private final QueueLeader queue;
     private final ReplicaState state;
-    private @Nullable MessageFragment lastPart;
+    private @Nullable MessageFragment lastFragment;
     private byte[] body = new byte[0];
     private boolean isApplying;
-    private boolean isBroken;
+    private boolean isInvalid;
 
     QueueCopySink(long session, LeaderLog log, QueueLeader queue) {
         this.session = session;
@@ -35,62 +35,64 @@ final class QueueCopySink {
     }
 
     /** Whether the queue differs from what the session has compared and put. */
-    boolean isOver() {
-        return isBroken;
+    boolean isInvalid() {
+        return isInvalid;
     }
 
     /** The leader has applied an event. A merge or a damaged message changes the queue behind the session's back. */
-    void applied(TailEvent event) {
+    void onEventApplied(TailEvent event) {
         boolean isPublish =
                 event.event instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published;
-        isBroken |= !isApplying && (isPublish || event.isMergedIn || !event.removed.isEmpty());
+        isInvalid |= !isApplying && (isPublish || event.isMessageAdded || !event.removed.isEmpty());
     }
 
     /** Whether all ids lie below the epoch of this leader, so that they name none of its events. */
-    boolean fits(QueueCopyRequest.Put put) {
+    boolean hasOnlyEarlierEpochs(QueueCopyRequest.Put put) {
         return (put.known().isEmpty() || put.known().last().epoch() < log.epoch())
-                && put.parts().stream().allMatch(each -> each.copy().id().epoch() < log.epoch());
+                && put.fragments().stream()
+                        .allMatch(fragment -> fragment.copy().id().epoch() < log.epoch());
     }
 
-    void put(QueueCopyRequest.Put put) {
+    void apply(QueueCopyRequest.Put put) {
         isApplying = true;
-        for (MessageFragment each : put.parts()) {
-            MessageCopy whole = isBroken ? null : whole(each);
-            if (whole != null && !state.queue().live().contains(whole.id())) {
-                log.put(new ReplicaRecord.Merged(log.nextId(), whole, true));
-                queue.copied(whole.id());
+        for (MessageFragment fragment : put.fragments()) {
+            MessageCopy message = isInvalid ? null : reassemble(fragment);
+            if (message != null && !state.queue().live().contains(message.id())) {
+                log.appendEvent(new ReplicaRecord.Merged(log.nextId(), message, true));
+                queue.onCopied(message.id());
             }
         }
-        IdRangeSet fresh = put.known().minus(state.known());
-        if (!isBroken && !fresh.isEmpty()) {
-            log.put(new ReplicaRecord.SettledElsewhere(log.nextId(), fresh));
+        IdRangeSet newIds = put.known().minus(state.knownIds());
+        if (!isInvalid && !newIds.isEmpty()) {
+            log.appendEvent(new ReplicaRecord.SettledElsewhere(log.nextId(), newIds));
         }
         queue.settle(put.removed());
         isApplying = false;
     }
 
     /** The message, once its last part is here. */
-    private @Nullable MessageCopy whole(MessageFragment part) {
-        if (part.offset() == 0 && part.isLast()) {
-            return part.copy();
+    private @Nullable MessageCopy reassemble(MessageFragment fragment) {
+        if (fragment.offset() == 0 && fragment.isLast()) {
+            return fragment.copy();
         }
-        MessageFragment before = lastPart;
-        if (part.offset() == 0) {
-            body = new byte[part.bodyBytes()];
-        } else if (before == null
-                || !before.copy().id().equals(part.copy().id())
-                || before.end() != part.offset()
-                || body.length != part.bodyBytes()) {
-            isBroken = true;
+        MessageFragment previous = lastFragment;
+        if (fragment.offset() == 0) {
+            body = new byte[fragment.bodyBytes()];
+        } else if (previous == null
+                || !previous.copy().id().equals(fragment.copy().id())
+                || previous.endOffset() != fragment.offset()
+                || body.length != fragment.bodyBytes()) {
+            isInvalid = true;
             return null;
         }
-        System.arraycopy(part.copy().message().body(), 0, body, part.offset(), part.end() - part.offset());
-        lastPart = part.isLast() ? null : part;
-        if (!part.isLast()) {
+        System.arraycopy(
+                fragment.copy().message().body(), 0, body, fragment.offset(), fragment.endOffset() - fragment.offset());
+        lastFragment = fragment.isLast() ? null : fragment;
+        if (!fragment.isLast()) {
             return null;
         }
-        MessageCopy whole = part.copy().withBody(body);
+        MessageCopy message = fragment.copy().withBody(body);
         body = new byte[0];
-        return whole;
+        return message;
     }
 }

@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * What an active leader remembers of one passive copy: ids only. Nothing waits for the copy, and a message that is settled
  * before the next pull is never sent. Pure; owned by the queue's executor. Bounds: the ids that the copy lacks, {@link
- * #REMOVED_RUNS_MAX} runs, and one large message while it is sent.
+ * #MAX_REMOVED_RANGES} runs, and one large message while it is sent.
  */
 public final class QueueCopySource {
     /** Beyond it the session ends, and a comparison finds the removals. */
-    static final int REMOVED_RUNS_MAX = 4 * ReplicaDiff.RUNS_MAX;
+    static final int MAX_REMOVED_RANGES = 4 * ReplicaDiff.MAX_ID_RANGES;
 
-    private static final int MESSAGES_MAX = 4096;
+    private static final int MAX_MESSAGES = 4096;
 
     /** What a message counts for beside {@link LiveMessage#bytes}, which leaves short properties out. */
-    private static final int MESSAGE_BYTES = 256;
+    private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
     private final LeaderLog log;
     private final ReplicaState state;
@@ -38,22 +38,22 @@ public final class QueueCopySource {
     /** Only committed messages are sent: any other may come again under another id. */
     private final MessageId committedAtStart;
 
-    /** Each live message up to here was sent, or is {@link #missing}. */
-    private MessageId limit = MessageId.ZERO;
+    /** Each live message up to here was sent, or is {@link #missingIds}. */
+    private MessageId trackedUpTo = MessageId.ZERO;
 
     /** It may also name ids that are no live messages. */
-    private final IdRangeSet missing = new IdRangeSet();
+    private final IdRangeSet missingIds = new IdRangeSet();
 
-    private IdRangeSet removed = new IdRangeSet();
+    private IdRangeSet removedIds = new IdRangeSet();
 
     /** How many live messages the copy has. */
-    private long held;
+    private long passiveMessageCount;
 
-    private @Nullable MessageCopy large;
-    private int largeOffset;
+    private @Nullable MessageCopy largeMessage;
+    private int largeMessageOffset;
 
-    private boolean isBroken;
-    long usedAtNanos;
+    private boolean isInvalid;
+    long lastUsedNanos;
 
     public QueueCopySource(LeaderLog log) {
         this.log = log;
@@ -62,103 +62,104 @@ public final class QueueCopySource {
         this.committedAtStart = log.committed();
     }
 
-    boolean isOver() {
-        return isBroken;
+    boolean isInvalid() {
+        return isInvalid;
     }
 
-    public QueueCopyResponse compare(QueueCopyResponse.LiveIds there) {
-        ReplicaDiff compared = ReplicaDiff.of(state, there.from(), there.to(), there.live());
-        IdRangeSet settled = compared.drop().intersection(compared.known()).minus(log.corrupt());
-        IdRangeSet unknown = compared.drop().minus(settled);
-        if (!unknown.isEmpty() && log.unmerged().stream().anyMatch(ReplicaSet.Replica::isLive)) {
+    public QueueCopyResponse compare(QueueCopyResponse.LiveIds remote) {
+        ReplicaDiff diff = ReplicaDiff.of(state, remote.from(), remote.to(), remote.live());
+        IdRangeSet settled = diff.surplus().intersection(diff.known()).minus(log.corruptIds());
+        IdRangeSet unknown = diff.surplus().minus(settled);
+        if (!unknown.isEmpty() && log.unmergedReplicas().stream().anyMatch(ReplicaSet.Replica::isLive)) {
             return new QueueCopyResponse.Refused("it lacks messages that a replica may still bring back");
         }
-        limit = compared.to().min(committedAtStart);
-        missing.addAll(compared.missing().within(MessageId.ZERO, limit));
-        held += there.live()
-                .within(MessageId.ZERO, limit)
-                .minus(compared.drop())
+        trackedUpTo = diff.to().min(committedAtStart);
+        missingIds.addAll(diff.missing().within(MessageId.ZERO, trackedUpTo));
+        passiveMessageCount += remote.live()
+                .within(MessageId.ZERO, trackedUpTo)
+                .minus(diff.surplus())
                 .size();
         return new QueueCopyResponse.Compared(
-                compared.to(),
+                diff.to(),
                 settled,
                 unknown,
-                compared.known().within(MessageId.ZERO, limit).minus(compared.missing()));
+                diff.known().within(MessageId.ZERO, trackedUpTo).minus(diff.missing()));
     }
 
     /** The leader has applied an event. */
-    void applied(TailEvent event) {
+    void onEventApplied(TailEvent event) {
         if (event.event instanceof ReplicaRecord.Merged merged
-                && merged.copy().id().compareTo(limit) <= 0) {
-            missing.add(merged.copy().id());
+                && merged.copy().id().compareTo(trackedUpTo) <= 0) {
+            missingIds.add(merged.copy().id());
         }
-        for (LiveMessage each : event.removed) {
-            if (log.corrupt().contains(each.id())
-                    || (large != null && large.id().equals(each.id()))) {
-                isBroken = true;
-            } else if (!isBroken && each.id().compareTo(limit) <= 0 && !missing.contains(each.id())) {
-                removed.add(each.id());
-                held--;
-                isBroken = removed.runCount() > REMOVED_RUNS_MAX;
+        for (LiveMessage message : event.removed) {
+            if (log.corruptIds().contains(message.id())
+                    || (largeMessage != null && largeMessage.id().equals(message.id()))) {
+                isInvalid = true;
+            } else if (!isInvalid && message.id().compareTo(trackedUpTo) <= 0 && !missingIds.contains(message.id())) {
+                removedIds.add(message.id());
+                passiveMessageCount--;
+                isInvalid = removedIds.rangeCount() > MAX_REMOVED_RANGES;
             }
         }
     }
 
     /** Begins a pull. @param budget the bytes that all queues of the node may still send @return the messages to read */
-    List<LiveMessage> choose(AtomicLong budget) {
-        missing.addRange(limit.next(), log.committed());
-        limit = log.committed();
-        if (large != null) {
+    List<LiveMessage> selectMessages(AtomicLong budget) {
+        missingIds.addRange(trackedUpTo.next(), log.committed());
+        trackedUpTo = log.committed();
+        if (largeMessage != null) {
             return List.of();
         }
-        long bytes = budget.get();
-        List<LiveMessage> wanted =
-                BackfillSelector.next(live, missing, Math.min(MESSAGES_MAX, bytes / MESSAGE_BYTES), bytes);
-        budget.addAndGet(
-                -wanted.stream().mapToLong(each -> each.bytes() + MESSAGE_BYTES).sum());
-        return wanted;
+        long remainingBytes = budget.get();
+        List<LiveMessage> selected = BackfillSelector.selectBatch(
+                live, missingIds, Math.min(MAX_MESSAGES, remainingBytes / MESSAGE_OVERHEAD_BYTES), remainingBytes);
+        budget.addAndGet(-selected.stream()
+                .mapToLong(message -> message.bytes() + MESSAGE_OVERHEAD_BYTES)
+                .sum());
+        return selected;
     }
 
-    /** Ends a pull. @param read those of the chosen messages that could be read, in their order */
-    QueueCopyResponse.Batch batch(List<MessageCopy> read, QueueMode stillIn) {
-        List<MessageFragment> parts = new ArrayList<>();
-        IdRangeSet sent = new IdRangeSet();
-        if (large != null) {
-            send(large, largeOffset, parts, sent);
+    /** Ends a pull. @param copies those of the chosen messages that could be read, in their order */
+    QueueCopyResponse.Batch buildBatch(List<MessageCopy> copies, QueueMode quiescentMode) {
+        List<MessageFragment> fragments = new ArrayList<>();
+        IdRangeSet sentIds = new IdRangeSet();
+        if (largeMessage != null) {
+            addFragment(largeMessage, largeMessageOffset, fragments, sentIds);
         }
-        for (MessageCopy each : read) {
-            if (large == null && live.contains(each.id())) {
-                send(each, 0, parts, sent);
+        for (MessageCopy copy : copies) {
+            if (largeMessage == null && live.contains(copy.id())) {
+                addFragment(copy, 0, fragments, sentIds);
             }
         }
-        missing.removeAll(sent);
-        held += sent.size();
+        missingIds.removeAll(sentIds);
+        passiveMessageCount += sentIds.size();
 
-        LiveMessage next = BackfillSelector.first(live, missing, MessageId.ZERO);
-        MessageId sentTo = next == null
-                ? limit
+        LiveMessage next = BackfillSelector.firstAfter(live, missingIds, MessageId.ZERO);
+        MessageId sentUpTo = next == null
+                ? trackedUpTo
                 : new MessageId(next.id().epoch(), next.id().index() - 1);
-        IdRangeSet known = missing.within(MessageId.ZERO, sentTo).intersection(state.known());
-        known.addAll(sent);
-        missing.removeRange(MessageId.ZERO, sentTo);
-        IdRangeSet gone = removed;
-        removed = new IdRangeSet();
+        IdRangeSet known = missingIds.within(MessageId.ZERO, sentUpTo).intersection(state.knownIds());
+        known.addAll(sentIds);
+        missingIds.removeRange(MessageId.ZERO, sentUpTo);
+        IdRangeSet removals = removedIds;
+        removedIds = new IdRangeSet();
         return new QueueCopyResponse.Batch(
-                parts,
+                fragments,
                 known,
-                gone,
-                sentTo,
-                limit,
-                new QueueCopyResponse.QueueStatus(live.count(), live.count() - held, stillIn));
+                removals,
+                sentUpTo,
+                trackedUpTo,
+                new QueueCopyResponse.QueueStatus(live.count(), live.count() - passiveMessageCount, quiescentMode));
     }
 
-    private void send(MessageCopy copy, int offset, List<MessageFragment> parts, IdRangeSet sent) {
-        MessageFragment part = MessageFragment.of(copy, offset);
-        parts.add(part);
-        large = part.isLast() ? null : copy;
-        largeOffset = part.end();
-        if (part.isLast()) {
-            sent.add(copy.id());
+    private void addFragment(MessageCopy copy, int offset, List<MessageFragment> fragments, IdRangeSet sentIds) {
+        MessageFragment fragment = MessageFragment.of(copy, offset);
+        fragments.add(fragment);
+        largeMessage = fragment.isLast() ? null : copy;
+        largeMessageOffset = fragment.endOffset();
+        if (fragment.isLast()) {
+            sentIds.add(copy.id());
         }
     }
 }

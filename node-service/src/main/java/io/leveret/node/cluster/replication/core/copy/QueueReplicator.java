@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * wait.
  */
 final class QueueReplicator {
-    private static final int REMOVALS_MAX = 8;
+    private static final int MAX_DEFERRED_REMOVALS = 8;
 
     /**
      * Removals that wait until the other queues have caught up.
      *
-     * @param heardAt the round that brought them
-     * @param covers all removals until this time are among these or the earlier ones; 0 during a comparison
+     * @param receivedAt the round that brought them
+     * @param coversUntil all removals until this time are among these or the earlier ones; 0 during a comparison
      */
-    private record DeferredRemoval(IdRangeSet ids, long heardAt, long covers) {}
+    private record DeferredRemoval(IdRangeSet ids, long receivedAt, long coversUntil) {}
 
     /** All that was committed at this time ends at this id. */
     private record SyncPoint(MessageId id, long millis) {}
@@ -36,229 +36,231 @@ final class QueueReplicator {
     final String name;
 
     /** The last round in which this queue took from the budget. */
-    long servedAt;
+    long lastServedAt;
 
-    private final LongSupplier sessions;
-    private final ArrayDeque<DeferredRemoval> removals = new ArrayDeque<>(0);
+    private final LongSupplier sessionIds;
+    private final ArrayDeque<DeferredRemoval> deferredRemovals = new ArrayDeque<>(0);
     private long session;
 
     /** Null when all ranges are compared. */
     private @Nullable MessageId compareFrom = MessageId.ZERO;
 
-    private QueueCopyResponse.@Nullable LiveIds held;
+    private QueueCopyResponse.@Nullable LiveIds surveyedRange;
 
     /** Sent along with the next change, so that a queue whose consumers keep up costs no writes. */
-    private IdRangeSet known = new IdRangeSet();
+    private IdRangeSet pendingKnownIds = new IdRangeSet();
 
-    private QueueCopyResponse.@Nullable Batch batch;
-    private QueueCopyResponse.@Nullable QueueStatus counts;
-    private boolean isInLargeMessage;
-    private @Nullable SyncPoint goal;
-    private long addedUntil;
-    private MessageId completeTo;
-    private long removedUntil;
-    private long removing;
-    private @Nullable String fault;
+    private QueueCopyResponse.@Nullable Batch currentBatch;
+    private QueueCopyResponse.@Nullable QueueStatus activeStatus;
+    private boolean hasPartialMessage;
+    private @Nullable SyncPoint nextSyncPoint;
+    private long additionsSyncedUntil;
+    private MessageId syncedUpToId;
+    private long removalsSyncedUntil;
+    private long removalsSentUntil;
+    private @Nullable String error;
     private long failingSince;
 
-    /** @param until the copy is known to be complete until then; 0: not at all */
-    QueueReplicator(String name, long until, MessageId completeTo, LongSupplier sessions) {
-        this.completeTo = completeTo;
+    /** @param syncedUntil the copy is known to be complete until then; 0: not at all */
+    QueueReplicator(String name, long syncedUntil, MessageId syncedUpToId, LongSupplier sessionIds) {
+        this.syncedUpToId = syncedUpToId;
         this.name = name;
-        this.sessions = sessions;
-        this.session = sessions.getAsLong();
-        this.addedUntil = until;
-        this.removedUntil = until;
+        this.sessionIds = sessionIds;
+        this.session = sessionIds.getAsLong();
+        this.additionsSyncedUntil = syncedUntil;
+        this.removalsSyncedUntil = syncedUntil;
     }
 
     boolean isComparing() {
         return compareFrom != null;
     }
 
-    boolean isInLargeMessage() {
-        return isInLargeMessage;
+    boolean hasPartialMessage() {
+        return hasPartialMessage;
     }
 
     /** Null unless a comparison needs the next range. */
     @Nullable
-    QueueCopyRequest survey() {
-        return compareFrom == null || held != null ? null : new QueueCopyRequest.Survey(session, compareFrom);
+    QueueCopyRequest nextSurveyRequest() {
+        return compareFrom == null || surveyedRange != null ? null : new QueueCopyRequest.Survey(session, compareFrom);
     }
 
-    void surveyed(QueueCopyResponse answer, long now) {
-        if (answer instanceof QueueCopyResponse.LiveIds range && range.mode() == QueueMode.PASSIVE) {
-            held = range;
+    void onSurveyResponse(QueueCopyResponse response, long now) {
+        if (response instanceof QueueCopyResponse.LiveIds range && range.mode() == QueueMode.PASSIVE) {
+            surveyedRange = range;
         } else {
-            fail(answer, "here", now);
+            fail(response, "here", now);
         }
     }
 
     /** The call for the active leader; null if the survey has failed. */
     @Nullable
-    QueueCopyRequest question() {
+    QueueCopyRequest nextActiveRequest() {
         if (compareFrom == null) {
             return new QueueCopyRequest.Pull(session);
         }
-        return held == null ? null : new QueueCopyRequest.Compare(session, held);
+        return surveyedRange == null ? null : new QueueCopyRequest.Compare(session, surveyedRange);
     }
 
     /** @return the put; the caller must first set the unknown messages aside if they are needed */
-    QueueCopyRequest.Put compared(QueueCopyResponse.Compared compared, long now) {
-        QueueCopyResponse.LiveIds range = Objects.requireNonNull(held);
+    QueueCopyRequest.Put onCompared(QueueCopyResponse.Compared compared, long now) {
+        QueueCopyResponse.LiveIds range = Objects.requireNonNull(surveyedRange);
         compareFrom = range.isLast() && compared.to().equals(range.to())
                 ? null
                 : compared.to().next();
-        held = null;
-        servedAt = now;
-        known.addAll(compared.known());
-        postpone(compared.settled(), !compared.settled().isEmpty(), now, 0);
-        return put(List.of(), compared.unknown());
+        surveyedRange = null;
+        lastServedAt = now;
+        pendingKnownIds.addAll(compared.known());
+        deferRemovals(compared.settled(), !compared.settled().isEmpty(), now, 0);
+        return createPut(List.of(), compared.unknown());
     }
 
-    QueueCopyRequest.Put pulled(QueueCopyResponse.Batch next, long now) {
-        batch = next;
-        servedAt = next.parts().isEmpty() ? servedAt : now;
-        isInLargeMessage = next.parts().stream().anyMatch(each -> !each.isLast());
-        known.addAll(next.known());
+    QueueCopyRequest.Put onPulled(QueueCopyResponse.Batch newBatch, long now) {
+        currentBatch = newBatch;
+        lastServedAt = newBatch.fragments().isEmpty() ? lastServedAt : now;
+        hasPartialMessage = newBatch.fragments().stream().anyMatch(fragment -> !fragment.isLast());
+        pendingKnownIds.addAll(newBatch.known());
         // A message that left before it was sent may be in another queue, too.
-        postpone(
-                next.removed(),
-                !next.removed().isEmpty() || next.known().size() > next.parts().size(),
+        deferRemovals(
+                newBatch.removed(),
+                !newBatch.removed().isEmpty()
+                        || newBatch.known().size() > newBatch.fragments().size(),
                 now,
                 now);
-        return put(next.parts(), new IdRangeSet());
+        return createPut(newBatch.fragments(), new IdRangeSet());
     }
 
-    private QueueCopyRequest.Put put(List<MessageFragment> parts, IdRangeSet removed) {
-        IdRangeSet told = new IdRangeSet();
-        if (!parts.isEmpty() || !removed.isEmpty() || known.runCount() > ReplicaDiff.RUNS_MAX) {
-            told = known;
-            known = new IdRangeSet();
+    private QueueCopyRequest.Put createPut(List<MessageFragment> fragments, IdRangeSet removed) {
+        IdRangeSet knownIds = new IdRangeSet();
+        if (!fragments.isEmpty() || !removed.isEmpty() || pendingKnownIds.rangeCount() > ReplicaDiff.MAX_ID_RANGES) {
+            knownIds = pendingKnownIds;
+            pendingKnownIds = new IdRangeSet();
         }
-        return new QueueCopyRequest.Put(session, parts, told, removed);
+        return new QueueCopyRequest.Put(session, fragments, knownIds, removed);
     }
 
-    private void postpone(IdRangeSet ids, boolean hasAnyLeft, long now, long covers) {
-        DeferredRemoval last = removals.peekLast();
-        if (last != null && (!hasAnyLeft || removals.size() == REMOVALS_MAX)) {
-            removals.removeLast().ids.addAll(ids);
-            removals.add(new DeferredRemoval(last.ids, hasAnyLeft ? now : last.heardAt, covers));
-        } else if (hasAnyLeft) {
-            removals.add(new DeferredRemoval(ids.copy(), now, covers));
+    private void deferRemovals(IdRangeSet ids, boolean hasRemovals, long now, long coversUntil) {
+        DeferredRemoval last = deferredRemovals.peekLast();
+        if (last != null && (!hasRemovals || deferredRemovals.size() == MAX_DEFERRED_REMOVALS)) {
+            deferredRemovals.removeLast().ids.addAll(ids);
+            deferredRemovals.add(new DeferredRemoval(last.ids, hasRemovals ? now : last.receivedAt, coversUntil));
+        } else if (hasRemovals) {
+            deferredRemovals.add(new DeferredRemoval(ids.copy(), now, coversUntil));
         } else {
-            removing = covers;
+            removalsSentUntil = coversUntil;
         }
     }
 
     /** Whether a removal waits that was heard of at this time or later. */
     boolean hasRemovalsSince(long millis) {
-        return removals.stream().anyMatch(each -> each.heardAt >= millis);
+        return deferredRemovals.stream().anyMatch(removal -> removal.receivedAt >= millis);
     }
 
     /** The put with the removals that were heard of before this time; null if there are none. */
-    QueueCopyRequest.@Nullable Put removalsBefore(long millis) {
+    QueueCopyRequest.@Nullable Put pollRemovalsBefore(long millis) {
         IdRangeSet ids = new IdRangeSet();
-        while (!removals.isEmpty() && removals.element().heardAt < millis) {
-            DeferredRemoval next = removals.remove();
-            ids.addAll(next.ids);
-            removing = next.covers;
+        while (!deferredRemovals.isEmpty() && deferredRemovals.element().receivedAt < millis) {
+            DeferredRemoval removal = deferredRemovals.remove();
+            ids.addAll(removal.ids);
+            removalsSentUntil = removal.coversUntil;
         }
         if (ids.isEmpty()) {
-            removedUntil = Math.max(removedUntil, removing);
+            removalsSyncedUntil = Math.max(removalsSyncedUntil, removalsSentUntil);
             return null;
         }
-        return put(List.of(), ids);
+        return createPut(List.of(), ids);
     }
 
     /** The answer to the last put. @return how many messages it has added */
-    long stored(QueueCopyResponse answer, long now) {
-        QueueCopyResponse.Batch done = batch;
-        batch = null;
-        if (!(answer instanceof QueueCopyResponse.Stored)) {
-            fail(answer, "here", now);
+    long onPutResponse(QueueCopyResponse response, long now) {
+        QueueCopyResponse.Batch storedBatch = currentBatch;
+        currentBatch = null;
+        if (!(response instanceof QueueCopyResponse.Stored)) {
+            fail(response, "here", now);
             return 0;
         }
-        fault = null;
-        removedUntil = Math.max(removedUntil, removing);
-        if (done == null) {
+        error = null;
+        removalsSyncedUntil = Math.max(removalsSyncedUntil, removalsSentUntil);
+        if (storedBatch == null) {
             return 0;
         }
-        counts = done.counts();
-        if (done.sentTo().equals(done.committed())) {
-            reach(new SyncPoint(done.committed(), now));
-            goal = null;
-        } else if (goal == null || done.sentTo().compareTo(goal.id) >= 0) {
-            if (goal != null) {
-                reach(goal);
+        activeStatus = storedBatch.status();
+        if (storedBatch.sentUpTo().equals(storedBatch.committed())) {
+            markSynced(new SyncPoint(storedBatch.committed(), now));
+            nextSyncPoint = null;
+        } else if (nextSyncPoint == null || storedBatch.sentUpTo().compareTo(nextSyncPoint.id) >= 0) {
+            if (nextSyncPoint != null) {
+                markSynced(nextSyncPoint);
             }
-            goal = new SyncPoint(done.committed(), now);
+            nextSyncPoint = new SyncPoint(storedBatch.committed(), now);
         }
-        if (done.sentTo().compareTo(completeTo) < 0) {
+        if (storedBatch.sentUpTo().compareTo(syncedUpToId) < 0) {
             // This side has lost messages, or the active one has merged old ones back.
-            reach(new SyncPoint(MessageId.ZERO, 0));
+            markSynced(new SyncPoint(MessageId.ZERO, 0));
         }
-        return done.parts().stream().filter(MessageFragment::isLast).count();
+        return storedBatch.fragments().stream().filter(MessageFragment::isLast).count();
     }
 
-    private void reach(SyncPoint reached) {
-        addedUntil = reached.millis;
-        completeTo = reached.id;
+    private void markSynced(SyncPoint syncPoint) {
+        additionsSyncedUntil = syncPoint.millis;
+        syncedUpToId = syncPoint.id;
     }
 
     /** The active leader has refused. The first range is kept, because a survey visits every message. */
-    void refused(QueueCopyResponse answer, long now) {
-        if (answer instanceof QueueCopyResponse.Refused && MessageId.ZERO.equals(compareFrom)) {
-            note(answer, "in the active cluster", now);
+    void onRefused(QueueCopyResponse response, long now) {
+        if (response instanceof QueueCopyResponse.Refused && MessageId.ZERO.equals(compareFrom)) {
+            recordError(response, "in the active cluster", now);
         } else {
-            fail(answer, "in the active cluster", now);
+            fail(response, "in the active cluster", now);
         }
     }
 
     /** Begins new sessions. */
-    void fail(QueueCopyResponse answer, String where, long now) {
-        note(answer, where, now);
-        session = sessions.getAsLong();
+    void fail(QueueCopyResponse response, String location, long now) {
+        recordError(response, location, now);
+        session = sessionIds.getAsLong();
         compareFrom = MessageId.ZERO;
-        held = null;
-        counts = null;
-        goal = null;
-        isInLargeMessage = false;
-        known = new IdRangeSet();
-        removals.clear();
-        removing = 0;
+        surveyedRange = null;
+        activeStatus = null;
+        nextSyncPoint = null;
+        hasPartialMessage = false;
+        pendingKnownIds = new IdRangeSet();
+        deferredRemovals.clear();
+        removalsSentUntil = 0;
     }
 
-    private void note(QueueCopyResponse answer, String where, long now) {
-        servedAt = now;
-        if (answer instanceof QueueCopyResponse.Refused refused) {
-            failingSince = fault == null ? now : failingSince;
-            fault = where + " " + refused.reason();
+    private void recordError(QueueCopyResponse response, String location, long now) {
+        lastServedAt = now;
+        if (response instanceof QueueCopyResponse.Refused refused) {
+            failingSince = error == null ? now : failingSince;
+            error = location + " " + refused.reason();
         }
     }
 
     /** Whether it has failed in every round since this time. */
     boolean isFailingSince(long millis) {
-        return fault != null && failingSince <= millis;
+        return error != null && failingSince <= millis;
     }
 
-    long addedUntil() {
-        return addedUntil;
+    long additionsSyncedUntil() {
+        return additionsSyncedUntil;
     }
 
     /** Whether the copy is exact, and the active queue is at rest in this mode or a stricter one. */
-    boolean isStill(QueueMode mode) {
-        return counts != null
-                && counts.waiting() == 0
-                && removals.stream().allMatch(each -> each.ids.isEmpty())
-                && counts.stillIn().compareTo(mode) >= 0;
+    boolean isQuiescent(QueueMode mode) {
+        return activeStatus != null
+                && activeStatus.unsent() == 0
+                && deferredRemovals.stream().allMatch(removal -> removal.ids.isEmpty())
+                && activeStatus.quiescentMode().compareTo(mode) >= 0;
     }
 
     /** Whether the next round has work that need not wait for new events. */
     boolean isBehind() {
-        return fault == null && (counts == null || goal != null);
+        return error == null && (activeStatus == null || nextSyncPoint != null);
     }
 
     CopyProgress progress() {
-        return new CopyProgress(name, Math.min(addedUntil, removedUntil), completeTo, counts, fault);
+        return new CopyProgress(
+                name, Math.min(additionsSyncedUntil, removalsSyncedUntil), syncedUpToId, activeStatus, error);
     }
 }

@@ -28,17 +28,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VhostReplicator {
     /** Bounds the size of a request. */
-    private static final int COMPARISONS_MAX = 128;
+    private static final int MAX_COMPARISONS_PER_ROUND = 128;
 
     /** A queue that fails for longer holds up only the removals that may be dead letters, so that the copy does not fill up. */
-    private static final long FAILING_MILLIS_MAX = 30_000;
+    private static final long MAX_FAILURE_DURATION_MILLIS = 30_000;
 
     /** The two clusters. The calls block, and return one answer for each call, in their order. */
     public interface ClusterAccess {
         /** Also brings the {@link DefinitionState} up to date, and adds the new ones here. */
-        List<QueueCopyResponse> askActive(List<QueueCopyRequest.Addressed> calls) throws IOException;
+        List<QueueCopyResponse> sendToActive(List<QueueCopyRequest.Addressed> requests) throws IOException;
 
-        List<QueueCopyResponse> askPassive(List<QueueCopyRequest.Addressed> calls) throws IOException;
+        List<QueueCopyResponse> sendToPassive(List<QueueCopyRequest.Addressed> requests) throws IOException;
 
         /** Stores messages of the copy for an operator. */
         void setAside(String queue, IdRangeSet ids) throws IOException;
@@ -54,228 +54,241 @@ public final class VhostReplicator {
         boolean isDeadLettering(String queue);
 
         /** The round that brought the next removals; {@link Long#MAX_VALUE} if none wait. */
-        long removalsHeardAt(long now);
+        long removalsReceivedAt(long roundStartMillis);
 
         /** Whether a queue that waits for its deletion dead-letters. */
         boolean isDeletingDeadLetterSource();
 
         /** Makes those removals. */
-        void remove() throws IOException;
+        void applyRemovals() throws IOException;
 
         /** All changes before this time are made; 0 if unknown. */
-        long untilMillis(long now);
+        long syncedUntilMillis(long roundStartMillis);
     }
 
     /** The copy of a queue that the active vhost has lacked since this round is no further than this until it is deleted. */
-    private record DeletedQueue(long heardAt, long untilMillis) {}
+    private record DeletedQueue(long receivedAt, long syncedUntilMillis) {}
 
-    private final ClusterAccess sites;
+    private final ClusterAccess clusters;
     private final DefinitionState definitions;
-    private final LongSupplier sessions;
+    private final LongSupplier sessionIds;
     private final Map<String, QueueReplicator> queues = new TreeMap<>();
-    private final Map<String, DeletedQueue> gone = new HashMap<>();
+    private final Map<String, DeletedQueue> deletedQueues = new HashMap<>();
 
     /** A queue that is new to this object has had no changes before this time that the copy lacks. */
-    private long definedUntil;
+    private long definitionsSyncedUntil;
 
     /** The last round in which a removal has not waited, so that a message may be in neither of its queues; 0 once that is over. */
-    private long overtakenAt;
+    private long lastEarlyRemovalAt;
 
-    private long now;
-    private long copied;
+    private long roundStartMillis;
+    private long copiedCount;
 
     /**
-     * @param untilMillis see {@link CopyProgress#untilMillis}
-     * @param earlier what the last object for this vhost has found
-     * @param sessions gives numbers that no other link uses
+     * @param syncedUntilMillis see {@link CopyProgress#syncedUntilMillis}
+     * @param previousProgress what the last object for this vhost has found
+     * @param sessionIds gives numbers that no other link uses
      */
     public VhostReplicator(
-            ClusterAccess sites,
+            ClusterAccess clusters,
             DefinitionState definitions,
-            long untilMillis,
-            List<CopyProgress> earlier,
-            LongSupplier sessions) {
-        earlier.forEach(each ->
-                queues.put(each.queue(), new QueueReplicator(each.queue(), untilMillis, each.completeTo(), sessions)));
-        this.sites = sites;
+            long syncedUntilMillis,
+            List<CopyProgress> previousProgress,
+            LongSupplier sessionIds) {
+        previousProgress.forEach(progress -> queues.put(
+                progress.queue(),
+                new QueueReplicator(progress.queue(), syncedUntilMillis, progress.syncedUpToId(), sessionIds)));
+        this.clusters = clusters;
         this.definitions = definitions;
-        this.sessions = sessions;
+        this.sessionIds = sessionIds;
 
-        this.definedUntil = untilMillis;
+        this.definitionsSyncedUntil = syncedUntilMillis;
     }
 
     /**
      * Runs one round. After an exception this object must not be used again.
      *
-     * @param isShortOfRoom whether an alarm stops the additions; then removals do not wait for them
+     * @param isAlarmActive whether an alarm stops the additions; then removals do not wait for them
      */
-    public void round(long nowMillis, boolean isShortOfRoom) throws IOException {
-        now = Math.max(now + 1, nowMillis);
-        List<QueueReplicator> due = due();
-        askPassive(due, QueueReplicator::survey, (queue, answer) -> queue.surveyed(answer, now));
+    public void runRound(long nowMillis, boolean isAlarmActive) throws IOException {
+        roundStartMillis = Math.max(roundStartMillis + 1, nowMillis);
+        List<QueueReplicator> dueQueues = selectDueQueues();
+        sendToPassive(
+                dueQueues,
+                QueueReplicator::nextSurveyRequest,
+                (queue, response) -> queue.onSurveyResponse(response, roundStartMillis));
 
-        Map<QueueReplicator, QueueCopyRequest> questions = calls(due, QueueReplicator::question);
-        Iterator<QueueCopyResponse> answers =
-                sites.askActive(addressed(questions)).iterator();
-        list();
-        askPassive(questions.keySet(), queue -> put(queue, answers.next()), this::stored);
-        remove(isShortOfRoom);
+        Map<QueueReplicator, QueueCopyRequest> activeRequests =
+                buildRequests(dueQueues, QueueReplicator::nextActiveRequest);
+        Iterator<QueueCopyResponse> responses =
+                clusters.sendToActive(toAddressedRequests(activeRequests)).iterator();
+        refreshQueues();
+        sendToPassive(activeRequests.keySet(), queue -> toPutRequest(queue, responses.next()), this::onPutResponse);
+        applyDueRemovals(isAlarmActive);
     }
 
-    private void list() {
-        for (QueueReplicator each : queues.values()) {
-            if (!definitions.queues().contains(each.name)) {
-                gone.put(each.name, new DeletedQueue(now, each.progress().untilMillis()));
+    private void refreshQueues() {
+        for (QueueReplicator replicator : queues.values()) {
+            if (!definitions.queues().contains(replicator.name)) {
+                deletedQueues.put(
+                        replicator.name,
+                        new DeletedQueue(roundStartMillis, replicator.progress().syncedUntilMillis()));
             }
         }
         queues.keySet().retainAll(definitions.queues());
         for (String name : definitions.queues()) {
-            QueueReplicator known = queues.get(name);
-            if (known == null || definitions.isBlocked(name)) {
-                DeletedQueue former = gone.remove(name);
-                long until = known != null
-                        ? known.progress().untilMillis()
-                        : former != null ? former.untilMillis : definedUntil;
-                queues.put(name, new QueueReplicator(name, until, MessageId.ZERO, sessions));
+            QueueReplicator existing = queues.get(name);
+            if (existing == null || definitions.isBlocked(name)) {
+                DeletedQueue deleted = deletedQueues.remove(name);
+                long syncedUntil = existing != null
+                        ? existing.progress().syncedUntilMillis()
+                        : deleted != null ? deleted.syncedUntilMillis : definitionsSyncedUntil;
+                queues.put(name, new QueueReplicator(name, syncedUntil, MessageId.ZERO, sessionIds));
             }
         }
     }
 
-    private void remove(boolean isShortOfRoom) throws IOException {
-        long added = addedUntil(each -> true);
-        long addedByWorking = addedUntil(this::isWorking);
-        overtakenAt = added > overtakenAt ? 0 : overtakenAt;
-        askPassive(
+    private void applyDueRemovals(boolean isAlarmActive) throws IOException {
+        long allAddedUntil = additionsSyncedUntil(replicator -> true);
+        long healthyAddedUntil = additionsSyncedUntil(this::isHealthy);
+        lastEarlyRemovalAt = allAddedUntil > lastEarlyRemovalAt ? 0 : lastEarlyRemovalAt;
+        sendToPassive(
                 queues.values(),
                 queue -> {
-                    long before = isShortOfRoom ? Long.MAX_VALUE : addedByWorking;
-                    if (before > added && queue.hasRemovalsSince(added) && definitions.isDeadLettering(queue.name)) {
-                        overtakenAt = isShortOfRoom ? now : overtakenAt;
-                        return queue.removalsBefore(isShortOfRoom ? before : added);
+                    long cutoff = isAlarmActive ? Long.MAX_VALUE : healthyAddedUntil;
+                    if (cutoff > allAddedUntil
+                            && queue.hasRemovalsSince(allAddedUntil)
+                            && definitions.isDeadLettering(queue.name)) {
+                        lastEarlyRemovalAt = isAlarmActive ? roundStartMillis : lastEarlyRemovalAt;
+                        return queue.pollRemovalsBefore(isAlarmActive ? cutoff : allAddedUntil);
                     }
-                    return queue.removalsBefore(before);
+                    return queue.pollRemovalsBefore(cutoff);
                 },
-                this::stored);
+                this::onPutResponse);
 
-        long heardAt = definitions.removalsHeardAt(now);
+        long receivedAt = definitions.removalsReceivedAt(roundStartMillis);
         boolean isStrict = definitions.isDeletingDeadLetterSource();
-        boolean isDue =
-                heardAt < addedUntil(each -> !definitions.isBlocked(each.name) && (isStrict || isWorking(each)));
-        if (isDue || (isShortOfRoom && heardAt <= now)) {
+        boolean isDue = receivedAt
+                < additionsSyncedUntil(
+                        replicator -> !definitions.isBlocked(replicator.name) && (isStrict || isHealthy(replicator)));
+        if (isDue || (isAlarmActive && receivedAt <= roundStartMillis)) {
             // A client may have moved messages into a blocked queue.
             boolean isEarly = (!isDue && isStrict) || queues.keySet().stream().anyMatch(definitions::isBlocked);
-            overtakenAt = isEarly ? now : overtakenAt;
-            definitions.remove();
+            lastEarlyRemovalAt = isEarly ? roundStartMillis : lastEarlyRemovalAt;
+            definitions.applyRemovals();
         }
-        definedUntil = Math.max(definedUntil, definitions.untilMillis(now));
-        gone.values().removeIf(each -> each.heardAt <= definedUntil);
+        definitionsSyncedUntil = Math.max(definitionsSyncedUntil, definitions.syncedUntilMillis(roundStartMillis));
+        deletedQueues.values().removeIf(queue -> queue.receivedAt <= definitionsSyncedUntil);
     }
 
-    private boolean isWorking(QueueReplicator queue) {
-        return !queue.isFailingSince(now - FAILING_MILLIS_MAX);
+    private boolean isHealthy(QueueReplicator queue) {
+        return !queue.isFailingSince(roundStartMillis - MAX_FAILURE_DURATION_MILLIS);
     }
 
-    private long addedUntil(Predicate<QueueReplicator> which) {
+    private long additionsSyncedUntil(Predicate<QueueReplicator> filter) {
         return queues.values().stream()
-                .filter(which)
-                .mapToLong(QueueReplicator::addedUntil)
+                .filter(filter)
+                .mapToLong(QueueReplicator::additionsSyncedUntil)
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
 
     /** Those that have waited longest come first. A large message is finished before others begin, to bound the memory. */
-    private List<QueueReplicator> due() {
-        boolean isAnyLarge = queues.values().stream().anyMatch(QueueReplicator::isInLargeMessage);
-        List<QueueReplicator> due = new ArrayList<>();
+    private List<QueueReplicator> selectDueQueues() {
+        boolean hasPartialMessage = queues.values().stream().anyMatch(QueueReplicator::hasPartialMessage);
+        List<QueueReplicator> dueQueues = new ArrayList<>();
         int comparisons = 0;
-        for (QueueReplicator each : queues.values().stream()
+        for (QueueReplicator replicator : queues.values().stream()
                 .filter(queue -> !definitions.isBlocked(queue.name))
-                .sorted(Comparator.comparingLong(queue -> queue.servedAt))
+                .sorted(Comparator.comparingLong(queue -> queue.lastServedAt))
                 .toList()) {
-            if (isAnyLarge ? each.isInLargeMessage() : !each.isComparing() || comparisons++ < COMPARISONS_MAX) {
-                due.add(each);
+            if (hasPartialMessage
+                    ? replicator.hasPartialMessage()
+                    : !replicator.isComparing() || comparisons++ < MAX_COMPARISONS_PER_ROUND) {
+                dueQueues.add(replicator);
             }
         }
-        return due;
+        return dueQueues;
     }
 
-    private @Nullable QueueCopyRequest put(QueueReplicator queue, QueueCopyResponse answer) {
+    private @Nullable QueueCopyRequest toPutRequest(QueueReplicator queue, QueueCopyResponse response) {
         if (queues.get(queue.name) != queue) {
             return null;
-        } else if (answer instanceof QueueCopyResponse.Batch batch && !queue.isComparing()) {
-            return queue.pulled(batch, now);
-        } else if (answer instanceof QueueCopyResponse.Compared compared && queue.isComparing()) {
-            return isSetAside(queue, compared) ? queue.compared(compared, now) : null;
+        } else if (response instanceof QueueCopyResponse.Batch batch && !queue.isComparing()) {
+            return queue.onPulled(batch, roundStartMillis);
+        } else if (response instanceof QueueCopyResponse.Compared compared && queue.isComparing()) {
+            return trySetAsideUnknown(queue, compared) ? queue.onCompared(compared, roundStartMillis) : null;
         }
-        queue.refused(answer, now);
+        queue.onRefused(response, roundStartMillis);
         return null;
     }
 
     /** An unknown message may be the only one left. */
-    private boolean isSetAside(QueueReplicator queue, QueueCopyResponse.Compared compared) {
+    private boolean trySetAsideUnknown(QueueReplicator queue, QueueCopyResponse.Compared compared) {
         try {
             if (!compared.unknown().isEmpty()) {
-                sites.setAside(queue.name, compared.unknown());
+                clusters.setAside(queue.name, compared.unknown());
             }
             return true;
         } catch (IOException e) {
-            queue.fail(new QueueCopyResponse.Refused(String.valueOf(e.getMessage())), "here", now);
+            queue.fail(new QueueCopyResponse.Refused(String.valueOf(e.getMessage())), "here", roundStartMillis);
             return false;
         }
     }
 
-    private void stored(QueueReplicator queue, QueueCopyResponse answer) {
-        copied += queue.stored(answer, now);
+    private void onPutResponse(QueueReplicator queue, QueueCopyResponse response) {
+        copiedCount += queue.onPutResponse(response, roundStartMillis);
     }
 
-    private void askPassive(
-            Collection<QueueReplicator> which,
-            Function<QueueReplicator, @Nullable QueueCopyRequest> call,
-            BiConsumer<QueueReplicator, QueueCopyResponse> then)
+    private void sendToPassive(
+            Collection<QueueReplicator> targets,
+            Function<QueueReplicator, @Nullable QueueCopyRequest> requestFactory,
+            BiConsumer<QueueReplicator, QueueCopyResponse> callback)
             throws IOException {
-        Map<QueueReplicator, QueueCopyRequest> calls = calls(which, call);
-        if (!calls.isEmpty()) {
-            Iterator<QueueCopyResponse> answers =
-                    sites.askPassive(addressed(calls)).iterator();
-            calls.keySet().forEach(queue -> then.accept(queue, answers.next()));
+        Map<QueueReplicator, QueueCopyRequest> requests = buildRequests(targets, requestFactory);
+        if (!requests.isEmpty()) {
+            Iterator<QueueCopyResponse> responses =
+                    clusters.sendToPassive(toAddressedRequests(requests)).iterator();
+            requests.keySet().forEach(queue -> callback.accept(queue, responses.next()));
         }
     }
 
-    private static Map<QueueReplicator, QueueCopyRequest> calls(
-            Collection<QueueReplicator> which, Function<QueueReplicator, @Nullable QueueCopyRequest> call) {
-        Map<QueueReplicator, QueueCopyRequest> calls = new LinkedHashMap<>();
-        for (QueueReplicator each : which) {
-            QueueCopyRequest next = call.apply(each);
-            if (next != null) {
-                calls.put(each, next);
+    private static Map<QueueReplicator, QueueCopyRequest> buildRequests(
+            Collection<QueueReplicator> targets, Function<QueueReplicator, @Nullable QueueCopyRequest> requestFactory) {
+        Map<QueueReplicator, QueueCopyRequest> requests = new LinkedHashMap<>();
+        for (QueueReplicator replicator : targets) {
+            QueueCopyRequest request = requestFactory.apply(replicator);
+            if (request != null) {
+                requests.put(replicator, request);
             }
         }
-        return calls;
+        return requests;
     }
 
-    private static List<QueueCopyRequest.Addressed> addressed(Map<QueueReplicator, QueueCopyRequest> calls) {
-        return calls.entrySet().stream()
-                .map(each -> new QueueCopyRequest.Addressed(each.getKey().name, each.getValue()))
+    private static List<QueueCopyRequest.Addressed> toAddressedRequests(
+            Map<QueueReplicator, QueueCopyRequest> requests) {
+        return requests.entrySet().stream()
+                .map(entry -> new QueueCopyRequest.Addressed(entry.getKey().name, entry.getValue()))
                 .toList();
     }
 
-    /** {@link CopyProgress#untilMillis} of the whole vhost. */
-    public long untilMillis() {
+    /** {@link CopyProgress#syncedUntilMillis} of the whole vhost. */
+    public long syncedUntilMillis() {
         return LongStream.concat(
                         queues.values().stream()
-                                .mapToLong(each -> each.progress().untilMillis()),
-                        gone.values().stream().mapToLong(DeletedQueue::untilMillis))
-                .reduce(overtakenAt == 0 ? definedUntil : 0, Math::min);
+                                .mapToLong(replicator -> replicator.progress().syncedUntilMillis()),
+                        deletedQueues.values().stream().mapToLong(DeletedQueue::syncedUntilMillis))
+                .reduce(lastEarlyRemovalAt == 0 ? definitionsSyncedUntil : 0, Math::min);
     }
 
     /** When the last round began. */
-    public long roundMillis() {
-        return now;
+    public long lastRoundMillis() {
+        return roundStartMillis;
     }
 
     /** Whether the last round has left the definitions equal. */
-    public boolean isDefined() {
-        return definedUntil == now;
+    public boolean hasSyncedDefinitions() {
+        return definitionsSyncedUntil == roundStartMillis;
     }
 
     public List<CopyProgress> progress() {
@@ -283,20 +296,21 @@ public final class VhostReplicator {
     }
 
     /** How many messages this object has copied. */
-    public long copied() {
-        return copied;
+    public long copiedCount() {
+        return copiedCount;
     }
 
     /** Whether the next round should begin at once. */
     public boolean isBehind() {
-        return queues.values().stream().anyMatch(each -> each.isBehind() && !definitions.isBlocked(each.name));
+        return queues.values().stream()
+                .anyMatch(replicator -> replicator.isBehind() && !definitions.isBlocked(replicator.name));
     }
 
     /** The queues whose copy is not exact, or that are not at rest in this mode or a stricter one. */
-    public List<String> notStill(QueueMode mode) {
+    public List<String> nonQuiescentQueues(QueueMode mode) {
         return queues.values().stream()
-                .filter(each -> !each.isStill(mode))
-                .map(each -> each.name)
+                .filter(replicator -> !replicator.isQuiescent(mode))
+                .map(replicator -> replicator.name)
                 .toList();
     }
 }

@@ -17,8 +17,8 @@ class ChecksumPageTest {
 
     private static long checksum(Message message, boolean isRedelivered, int priority, long deadline) {
         return new ChecksumPage(List.of(), ID, ID)
-                .answer(1, List.of(new MessageCopy(ID, message, null, isRedelivered, priority, deadline)))
-                .sums()
+                .toResponse(1, List.of(new MessageCopy(ID, message, null, isRedelivered, priority, deadline)))
+                .checksums()
                 .get(0)
                 .checksum();
     }

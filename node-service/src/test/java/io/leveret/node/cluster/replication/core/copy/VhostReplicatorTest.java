@@ -35,25 +35,25 @@ class VhostReplicatorTest {
 
     private final class Script implements VhostReplicator.ClusterAccess {
         @Override
-        public List<QueueCopyResponse> askActive(List<QueueCopyRequest.Addressed> calls) {
+        public List<QueueCopyResponse> sendToActive(List<QueueCopyRequest.Addressed> calls) {
             return calls.stream().map(this::answer).toList();
         }
 
-        private QueueCopyResponse answer(QueueCopyRequest.Addressed to) {
-            QueueCopyResponse usual = to.call() instanceof QueueCopyRequest.Compare
+        private QueueCopyResponse answer(QueueCopyRequest.Addressed addressed) {
+            QueueCopyResponse usual = addressed.request() instanceof QueueCopyRequest.Compare
                     ? new QueueCopyResponse.Compared(
                             MessageId.ZERO, new IdRangeSet(), new IdRangeSet(), new IdRangeSet())
                     : batch(List.of(), new IdRangeSet());
-            return Objects.requireNonNullElse(news.remove(to.queue()), usual);
+            return Objects.requireNonNullElse(news.remove(addressed.queue()), usual);
         }
 
         @Override
-        public List<QueueCopyResponse> askPassive(List<QueueCopyRequest.Addressed> calls) {
+        public List<QueueCopyResponse> sendToPassive(List<QueueCopyRequest.Addressed> calls) {
             List<QueueCopyResponse> answers = new ArrayList<>();
             for (QueueCopyRequest.Addressed each : calls) {
-                if (each.call() instanceof QueueCopyRequest.Put put) {
-                    put.parts().forEach(part -> changes.add("added to " + each.queue()));
-                    put.removed().forEachRun((a, b, c, d) -> changes.add("removed from " + each.queue()));
+                if (each.request() instanceof QueueCopyRequest.Put put) {
+                    put.fragments().forEach(part -> changes.add("added to " + each.queue()));
+                    put.removed().forEachRange((a, b, c, d) -> changes.add("removed from " + each.queue()));
                     answers.add(new QueueCopyResponse.Stored());
                 } else {
                     answers.add(new QueueCopyResponse.LiveIds(
@@ -84,21 +84,21 @@ class VhostReplicatorTest {
     private void rounds(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             now += 100;
-            copy.round(now, false);
+            copy.runRound(now, false);
         }
     }
 
     @BeforeEach
     void leaveTheSource() throws IOException {
         rounds(3);
-        assertThat(copy.untilMillis()).isEqualTo(now);
+        assertThat(copy.syncedUntilMillis()).isEqualTo(now);
         news.put("source", batch(List.of(), IdRangeSet.of(ID)));
         rounds(1);
     }
 
     @Test
     void aDeadLetterReachesItsTargetBeforeItLeavesItsSource() throws IOException {
-        assertThat(copy.untilMillis())
+        assertThat(copy.syncedUntilMillis())
                 .as("the removal waits, and the lag says so")
                 .isEqualTo(now - 100);
         news.put("target", oneMessage());
@@ -106,7 +106,7 @@ class VhostReplicatorTest {
         rounds(1);
 
         assertThat(changes).containsExactly("added to target", "removed from source");
-        assertThat(copy.untilMillis()).isEqualTo(now);
+        assertThat(copy.syncedUntilMillis()).isEqualTo(now);
     }
 
     @Test
@@ -122,27 +122,30 @@ class VhostReplicatorTest {
 
     @Test
     void aCopyThatLacksOldMessagesIsNotComplete() throws IOException {
-        QueueCopyResponse.QueueStatus counts = new QueueCopyResponse.QueueStatus(5, 5, QueueMode.SERVING);
+        QueueCopyResponse.QueueStatus queueStatus = new QueueCopyResponse.QueueStatus(5, 5, QueueMode.SERVING);
         news.put(
                 "target",
-                new QueueCopyResponse.Batch(List.of(), new IdRangeSet(), new IdRangeSet(), MessageId.ZERO, ID, counts));
+                new QueueCopyResponse.Batch(
+                        List.of(), new IdRangeSet(), new IdRangeSet(), MessageId.ZERO, ID, queueStatus));
         rounds(1);
-        assertThat(copy.untilMillis()).isZero();
+        assertThat(copy.syncedUntilMillis()).isZero();
 
         rounds(1);
 
-        assertThat(copy.untilMillis()).isEqualTo(now);
+        assertThat(copy.syncedUntilMillis()).isEqualTo(now);
     }
 
     @Test
     void aMessageThatWasNeverSentHoldsTheLagBackLikeARemoval() throws IOException {
         rounds(1);
-        QueueCopyResponse.QueueStatus counts = new QueueCopyResponse.QueueStatus(0, 0, QueueMode.SERVING);
-        news.put("source", new QueueCopyResponse.Batch(List.of(), IdRangeSet.of(ID), new IdRangeSet(), ID, ID, counts));
+        QueueCopyResponse.QueueStatus queueStatus = new QueueCopyResponse.QueueStatus(0, 0, QueueMode.SERVING);
+        news.put(
+                "source",
+                new QueueCopyResponse.Batch(List.of(), IdRangeSet.of(ID), new IdRangeSet(), ID, ID, queueStatus));
 
         rounds(1);
 
-        assertThat(copy.untilMillis()).isEqualTo(now - 100);
+        assertThat(copy.syncedUntilMillis()).isEqualTo(now - 100);
     }
 
     @Test
@@ -176,16 +179,17 @@ class VhostReplicatorTest {
     void aDeadLetterThatLeavesDuringAnAlarmMakesTheCopyIncomplete() throws IOException {
         deadLettering.add("source");
         MessageId next = new MessageId(1, 2);
-        QueueCopyResponse.QueueStatus counts = new QueueCopyResponse.QueueStatus(1, 1, QueueMode.SERVING);
+        QueueCopyResponse.QueueStatus queueStatus = new QueueCopyResponse.QueueStatus(1, 1, QueueMode.SERVING);
         news.put(
-                "target", new QueueCopyResponse.Batch(List.of(), new IdRangeSet(), new IdRangeSet(), ID, next, counts));
+                "target",
+                new QueueCopyResponse.Batch(List.of(), new IdRangeSet(), new IdRangeSet(), ID, next, queueStatus));
 
-        copy.round(++now, true);
+        copy.runRound(++now, true);
 
         assertThat(changes).containsExactly("removed from source");
-        assertThat(copy.untilMillis()).isZero();
+        assertThat(copy.syncedUntilMillis()).isZero();
         rounds(1);
-        assertThat(copy.untilMillis()).isEqualTo(now);
+        assertThat(copy.syncedUntilMillis()).isEqualTo(now);
     }
 
     @Test
@@ -196,6 +200,6 @@ class VhostReplicatorTest {
             rounds(1);
         }
 
-        assertThat(copy.untilMillis()).as("the lag still counts it").isLessThan(now - 39_000);
+        assertThat(copy.syncedUntilMillis()).as("the lag still counts it").isLessThan(now - 39_000);
     }
 }
